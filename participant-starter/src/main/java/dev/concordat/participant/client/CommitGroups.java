@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
@@ -65,11 +64,6 @@ final class CommitGroups {
     interface Later {
 
         void run(Runnable task, long delay);
-    }
-
-    CommitGroups(LongSupplier nanos, Sender groups) {
-        this(nanos, groups, (task, delay) -> CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS)
-                .execute(task));
     }
 
     CommitGroups(LongSupplier nanos, Sender groups, Later later) {

@@ -8,6 +8,7 @@ import dev.concordat.protocol.LeaderHeader;
 import dev.concordat.protocol.TlsFailure;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -43,6 +44,7 @@ final class CoordinatorTransport {
 
     private final CoordinatorSettings settings;
     private final Connections connections;
+    private final ClientThreads threads = new ClientThreads();
     private final HedgeBudget hedges = new HedgeBudget();
     private final AtomicInteger preferred = new AtomicInteger();
     private final OlderNodes older;
@@ -56,7 +58,8 @@ final class CoordinatorTransport {
         this.groups = IntStream.range(0, settings.urls().size())
                 .mapToObj(node -> new CommitGroups(
                         System::nanoTime,
-                        (path, body, timeout) -> attempt(commit(path, body, Map.of(), node, timeout))))
+                        (path, body, timeout) -> attempt(commit(path, body, Map.of(), node, timeout)),
+                        threads::later))
                 .toList();
     }
 
@@ -188,8 +191,10 @@ final class CoordinatorTransport {
     }
 
     private CompletableFuture<RequestResult> attempt(HttpRequest request) {
+        HttpClient client = connections.client();
+        // What sendAsync returns ends in the common pool, whichever executor the client has.
         CompletableFuture<HttpResponse<String>> call =
-                connections.client().sendAsync(request, headers -> new BoundedBody());
+                threads.call(() -> client.send(request, headers -> new BoundedBody()));
         CompletableFuture<RequestResult> reply = call.handle(
                 (response, failure) -> failure == null ? read(request, response) : lost(request, unwrapped(failure)));
         // An answer that cannot even be read, for whatever reason, is none.
