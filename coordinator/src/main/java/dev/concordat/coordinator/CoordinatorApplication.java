@@ -46,12 +46,23 @@ public class CoordinatorApplication {
         }
         // On a thread of its own Spring Boot would make things that are not needed.
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
+        haveTwoCarriers();
         Thread.setDefaultUncaughtExceptionHandler(new LastResort(Halt.process()));
         try {
             SpringApplication.run(CoordinatorApplication.class, arguments);
         } catch (RuntimeException reported) {
             // Said on stderr already; threads of a log that was opened must not keep the process.
             System.exit(COULD_NOT_START);
+        }
+    }
+
+    /**
+     * Virtual threads are not preempted, and Java has one carrier for each processor. With only one, a call that goes through the whole
+     * state, as for a snapshot, would stop every commit until its end. Has to come before the first virtual thread.
+     */
+    private static void haveTwoCarriers() {
+        if (Runtime.getRuntime().availableProcessors() == 1) {
+            System.getProperties().putIfAbsent("jdk.virtualThreadScheduler.parallelism", "2");
         }
     }
 

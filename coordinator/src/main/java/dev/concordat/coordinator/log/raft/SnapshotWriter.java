@@ -41,7 +41,8 @@ final class SnapshotWriter {
         @Nullable SingleFileSnapshotInfo ready = written;
         if (ready == null) {
             if (!writing.isLocked()) {
-                Thread.ofVirtual().name("snapshot-writer").start(this::writeQuietly);
+                // It computes for seconds: as a virtual thread it would keep a carrier from the callers.
+                Thread.ofPlatform().daemon().name("snapshot-writer").start(this::writeQuietly);
             }
             return RaftLog.INVALID_LOG_INDEX;
         }
