@@ -25,8 +25,8 @@ class RuntimeConfiguration {
     /** Outlasts an election. */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
-    /** About a kilobyte each in memory; less of it is a bound of its own. */
-    private static final int MAX_UNFINISHED = 1_000_000;
+    /** Others go on beside a million whose participant is away. About a kilobyte each; less memory is a bound of its own. */
+    private static final int MAX_UNFINISHED = 2_000_000;
 
     @Bean
     GroupCommit proposer(ReplicatedLog log, Workload workload) {
