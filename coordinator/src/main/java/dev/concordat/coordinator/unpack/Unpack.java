@@ -108,6 +108,8 @@ public final class Unpack {
                 "-Xlog:aot=off",
                 "# At its speed at once. With thousands of commits a second all day take this out: each takes half then.",
                 "-XX:TieredStopAtLevel=1",
+                "# As much room for code as both compilers get. With less, Java collects the whole heap to find some.",
+                "-XX:ReservedCodeCacheSize=240m",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-jar",
                 quoted(jar));

@@ -46,7 +46,9 @@ class UnpackIT {
         assertThat(said).content().contains("java @" + unpacked.resolve("start"));
         assertThat(Files.size(unpacked.resolve("coordinator.aot"))).isPositive();
 
-        assertThat(linesOfStart(unpacked)).noneMatch(line -> line.contains("coordinator.aot"));
+        assertThat(linesOfStart(unpacked))
+                .noneMatch(line -> line.contains("coordinator.aot"))
+                .noneMatch(line -> line.contains("CodeCache GC Threshold"));
 
         // As after an update of the jar alone.
         Files.setLastModifiedTime(
@@ -71,6 +73,7 @@ class UnpackIT {
         Process node = run(
                 log,
                 JAVA,
+                "-Xlog:gc",
                 "@" + unpacked.resolve("start"),
                 "--server.port=" + port,
                 "--concordat.raft.address=127.0.0.1:" + Ports.free(),
