@@ -209,6 +209,7 @@
       <id>goals</id>
       <properties>
         <cost.callers>1,16,64</cost.callers>
+        <cost.rounds>7</cost.rounds>
         <steps>Steps -f 1 -wi 2 -i 3 -w 1 -r 1 -prof gc</steps>
       </properties>
       <build>

@@ -34,7 +34,7 @@ class BuildFigures {
         String[] jars = System.getProperty("figures.builds").split(",", -1);
         for (String jar : jars) {
             Path home = Files.createDirectory(directory.resolve(Integer.toString(clusters.size())));
-            ThreeNodes nodes = new ThreeNodes(Path.of(jar), home);
+            ThreeNodes nodes = new ThreeNodes(Path.of(jar), home, "-Xmx512m");
             clusters.add(nodes);
             for (int node = 0; node < NODES; node++) {
                 nodes.start(node, null);
@@ -45,22 +45,10 @@ class BuildFigures {
             for (int turn = 0; turn < Integer.getInteger("figures.turns", 5); turn++) {
                 for (int build = 0; build < jars.length; build++) {
                     System.out.println(jars[build]);
-                    callInEachWay(clusters.get(build), bank);
+                    ThreeNodes nodes = clusters.get(build);
+                    new CommitLoad(nodes.processes(), bank).inEachWay(nodes);
                 }
             }
         }
-    }
-
-    private static void callInEachWay(ThreeNodes nodes, SmallParticipant bank)
-            throws IOException, InterruptedException {
-        CommitLoad load = new CommitLoad(nodes.processes(), bank);
-        List<Integer> all = nodes.ports();
-        int leads = nodes.leader();
-        List<Integer> leader = List.of(all.get(leads));
-        load.together("leader, groups", 6, 11, leader);
-        load.together("any, groups", 6, 11, all);
-        load.alone("the leader", 64, leader);
-        load.alone("the leader", 1, leader);
-        load.alone("a follower", 1, List.of(all.get((leads + 1) % NODES)));
     }
 }

@@ -2,12 +2,15 @@ package dev.concordat.coordinator.process;
 
 import dev.concordat.coordinator.rest.SmallParticipant;
 import dev.concordat.testing.Figures;
+import dev.concordat.testing.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CommitFigures {
 
     private static final int LAST = 5;
+    private static final int PAIRS = 9;
 
     private final Figures figures = new Figures(Path.of("target", "figures.properties"));
 
@@ -35,7 +39,9 @@ class CommitFigures {
                 for (int callers : new int[] {64, 16}) {
                     load.bySpringMvc("by Spring MVC", callers, port);
                     load.alone("without it", callers, port);
-                    load.together("in groups", 4, callers / 4, port);
+                    CommitLoad.Result grouped = load.together("in groups", 4, callers / 4, port);
+                    figures.note("node.unpacked." + callers + ".rate", grouped.rate());
+                    figures.note("node.unpacked." + callers + ".micros", grouped.micros());
                 }
             }
         }
@@ -75,53 +81,71 @@ class CommitFigures {
                 .get(last.size() / 2);
     }
 
-    /** Three of them share the processors with their compilers, so that each needs three times as long. */
+    /** Three of them share the processors with their compilers, so that they get twice as long, and the compilers go first. */
     @Test
     @EnabledIfSystemProperty(named = "figures.warm", matches = "\\d+")
     void whatACommitTakesOfThreeThatHaveRunForMinutes(@TempDir Path directory)
             throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
-                ThreeNodes nodes = new ThreeNodes(directory, "-XX:TieredStopAtLevel=4", "-Xmx1g")) {
+                ThreeNodes nodes = new ThreeNodes(
+                        directory,
+                        "-XX:TieredStopAtLevel=4",
+                        "-Xmx1g",
+                        "-XX:ThreadPriorityPolicy=1",
+                        "-XX:CompilerThreadPriority=-15")) {
             for (int node = 0; node < 3; node++) {
                 nodes.start(node, null);
             }
             nodes.awaitReady(Duration.ofMinutes(2));
             CommitLoad load = new CommitLoad(nodes.processes(), bank);
             List<Integer> ports = nodes.ports();
-            List<CommitLoad.Result> leading = new ArrayList<>();
-            List<CommitLoad.Result> any = new ArrayList<>();
-            for (int second = 0; second <= 3 * Integer.getInteger("figures.warm"); second += 2 * CommitLoad.SECONDS) {
-                List<Integer> leader = List.of(ports.get(nodes.leader()));
-                leading.add(load.together("leader", 6, 11, leader));
-                any.add(load.together("any", 6, 11, ports));
+            for (int second = 0; second < 2 * Integer.getInteger("figures.warm"); second += CommitLoad.SECONDS) {
+                load.together("warming up", 6, 11, ports);
             }
-            figures.note("cluster.leader.rate", lately(leading).rate());
-            figures.note("cluster.any.rate", lately(any).rate());
+            List<Double> rates = new ArrayList<>();
+            List<Double> shares = new ArrayList<>();
+            for (int pair = 0; pair < PAIRS; pair++) {
+                rates.add(load.together("leader", 6, 11, nodes.leaderAlone()).rate());
+                shares.add(load.together("any", 6, 11, ports).rate() / rates.getLast());
+            }
+            figures.note("cluster.leader.rate", CommitLoad.medianOfLast(PAIRS, rates));
+            figures.note("cluster.any.share", CommitLoad.medianOfLast(PAIRS, shares));
+            profile("a commit of 66 at the leader", nodes, load, nodes.leaderAlone());
+            profile("a commit of 66 at all nodes", nodes, load, ports);
         }
+    }
+
+    private static void profile(String title, ThreeNodes nodes, CommitLoad load, List<Integer> ports)
+            throws IOException, InterruptedException {
+        Map<String, ProcessHandle> byRole = new LinkedHashMap<>();
+        int leader = nodes.leader();
+        for (int i = 0; i < 3; i++) {
+            byRole.put(i == 0 ? "leader" : "follower " + i, nodes.processes().get((leader + i) % 3));
+        }
+        System.out.println(Profile.of(title, byRole, () -> {
+            double commits = 0;
+            for (int slice = 0; slice < LAST; slice++) {
+                commits += load.together("profiled", 6, 11, ports).rate() * CommitLoad.SECONDS;
+            }
+            return commits;
+        }));
     }
 
     /** Whoever asks another node than the leader makes it send an entry there, unless it goes where the answer says. */
     @Test
     void whatACommitTakesOfThree(@TempDir Path directory) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
-                ThreeNodes nodes = new ThreeNodes(directory)) {
+                ThreeNodes nodes = new ThreeNodes(directory, "-Xmx512m")) {
             for (int node = 0; node < 3; node++) {
                 nodes.start(node, null);
             }
             nodes.awaitReady(Duration.ofMinutes(2));
             CommitLoad load = new CommitLoad(nodes.processes(), bank);
-            List<Integer> ports = nodes.ports();
-            List<Integer> leader = List.of(ports.get(nodes.leader()));
-            List<Integer> follower = List.of(ports.get((nodes.leader() + 1) % ports.size()));
+            List<Double> rates = new ArrayList<>();
             for (int round = 0; round < Integer.getInteger("figures.rounds"); round++) {
-                load.alone("the leader", 64, leader);
-                load.alone("any node", 64, ports);
-                load.alone("the leader", 1, leader);
-                load.alone("a follower", 1, follower);
-                // The same callers each time, two for each node.
-                load.together("leader, groups", 6, 11, leader);
-                load.together("any, groups", 6, 11, ports);
+                rates.add(load.inEachWay(nodes).rate());
             }
+            figures.note("cluster.unpacked.rate", CommitLoad.medianOfLast(LAST, rates));
         }
     }
 }

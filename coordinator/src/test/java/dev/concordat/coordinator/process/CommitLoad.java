@@ -36,8 +36,15 @@ final class CommitLoad {
      *
      * @param rate commits a second
      * @param micros of processor time of all nodes for each
+     * @param refused calls that were refused or failed
      */
-    record Result(double rate, double micros) {}
+    record Result(double rate, double micros, long refused) {}
+
+    /** Of the last so many figures: those before them were for warming up. */
+    static double medianOfLast(int count, List<Double> figures) {
+        List<Double> last = figures.reversed().stream().limit(count).sorted().toList();
+        return last.get(last.size() / 2);
+    }
 
     /** Of participants {@code bank-1} and {@code bank-2}, which the nodes know. */
     CommitLoad(List<ProcessHandle> nodes) {
@@ -67,6 +74,19 @@ final class CommitLoad {
     /** So many commits in each request. */
     Result together(String way, int callers, int each, List<Integer> ports) throws InterruptedException {
         return run(way, callers, each, ports, connection -> areAnswered(connection, each));
+    }
+
+    /** Every way of calling a cluster, once. The result is that of the starter's: in groups, at the leader. */
+    Result inEachWay(ThreeNodes cluster) throws IOException, InterruptedException {
+        List<Integer> leader = cluster.leaderAlone();
+        List<Integer> all = cluster.ports();
+        alone("the leader", 64, leader);
+        alone("the leader", 1, leader);
+        Result usual = together("leader, groups", 6, 11, leader);
+        alone("any node", 64, all);
+        alone("a follower", 1, List.of(all.get((cluster.leader() + 1) % all.size())));
+        together("any, groups", 6, 11, all);
+        return usual;
     }
 
     /** One call, and whether it has come to something. */
@@ -122,7 +142,7 @@ final class CommitLoad {
         }
         double count = (double) each * sorted.length;
         Result result = new Result(
-                count / SECONDS, NANOSECONDS.toMicros(cpu().minus(before).toNanos()) / count);
+                count / SECONDS, NANOSECONDS.toMicros(cpu().minus(before).toNanos()) / count, refused.get());
         System.out.printf(
                 "%d at once, %-14s %5.0f commits/s, p50 %5.1f ms, p99 %4d ms, %5.0f us of CPU for each; calls refused or failed: %d%n",
                 callers * each,

@@ -2,6 +2,8 @@ package dev.concordat.coordinator.process;
 
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.management.OperatingSystemMXBean;
 import dev.concordat.coordinator.log.FeatureLevels;
@@ -16,9 +18,10 @@ import dev.concordat.testing.Ports;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,17 +37,17 @@ class MillionFigures {
     private static final int GROUP = 20;
     private static final int MEASURED = 20_000;
 
-    /** Transactions that a node has room for beside as many: those on their way. */
-    private static final int ROOM = 10_000;
-
-    private static final int SLICES = 3;
-    private static final double MEBIBYTE = 1024 * 1024;
+    private static final int WARM_UP = 3;
+    private static final int PAIRS = 7;
+    private static final int HEAP_MEBIBYTES = 1_536;
+    private static final String COMMIT = """
+            {"await":"decision","branches":[{"branch":"1","participant":"bank","vote":"prepared"}]}""";
 
     private final Figures figures = new Figures(Path.of("target", "figures.properties"));
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
     @Test
-    void besideAThousandAndAMillion(@TempDir Path directory) throws InterruptedException {
+    void besideAThousandAndAMillion(@TempDir Path directory) {
         RaftOptions options = RaftOptions.of(
                 "n1", "concordat", directory, List.of(new RaftOptions.Member("n1", "127.0.0.1", Ports.free())));
         try (RatisLog log = open(options)) {
@@ -56,7 +59,6 @@ class MillionFigures {
             fill(log, Integer.getInteger("figures.million"));
             cycles(log, MEASURED);
             long among = cycles(log, MEASURED);
-            figures.note("million.heap.mebibytes", Runtime.getRuntime().maxMemory() / MEBIBYTE);
             System.out.printf(
                     "beside %,d: %d us of CPU for a transaction%n",
                     log.applied().table().unfinished().size(), among);
@@ -75,7 +77,7 @@ class MillionFigures {
     }
 
     @Test
-    void whileAsManyFinishedOnesAreWritten(@TempDir Path directory) throws InterruptedException {
+    void whileAsManyFinishedOnesAreWritten(@TempDir Path directory) {
         RaftOptions options = RaftOptions.of(
                 "n1", "concordat", directory, List.of(new RaftOptions.Member("n1", "127.0.0.1", Ports.free())));
         try (RatisLog log = open(options)) {
@@ -95,44 +97,75 @@ class MillionFigures {
     /** As after {@code kill -9}; their participant stays away. Others are there, and delivery to them is part of what a commit takes. */
     @Test
     void aNodeThatStartsWithThemTakesMore(@TempDir Path directory) throws IOException, InterruptedException {
+        int million = Integer.getInteger("figures.million");
         Path few = FilledLog.of(directory.resolve("few"), 1_000, "bank", Ports.free());
-        try (NodeProcess node = start(directory, few)) {
-            figures.note("thousand.node.micros", commitMicros("beside 1,000", node));
-        }
-        int many = Integer.getInteger("figures.million") - ROOM;
-        Path data = FilledLog.of(directory.resolve("many"), many, "bank", Ports.free());
+        Path many = FilledLog.of(directory.resolve("many"), million, "bank", Ports.free());
         long begin = System.nanoTime();
-        try (NodeProcess node = start(directory, data)) {
+        try (NodeProcess full = start(many, "")) {
             long millis = NANOSECONDS.toMillis(System.nanoTime() - begin);
             figures.note("restart.million.millis", (double) millis);
             System.out.printf("ready after %d ms%n", millis);
-            for (int i = 0; i < 100; i++) {
-                NodeProcess.Commit more = node.commitLarge();
-                assertThat(more.answer().statusCode()).as(more.answer().body()).isEqualTo(200);
+            await().atMost(Duration.ofMinutes(1)).until(() -> full.output().contains("Delivery starts"));
+            System.out.printf("delivers after %d ms%n", NANOSECONDS.toMillis(System.nanoTime() - begin));
+            try (NodeProcess empty = start(few, "")) {
+                compare(empty, full);
             }
-            figures.note("million.node.micros", commitMicros("beside %,d".formatted(many), node));
-            assertThat(node.measured("concordat_transactions_unfinished")).isGreaterThanOrEqualTo(many);
+            figures.note("million.stall.millis", (double) stallOfASnapshot("a whole node", full));
+
+            assertThat(full.measured("concordat_transactions_unfinished")).isGreaterThanOrEqualTo(million);
+            assertThat(full.output()).doesNotContain("OutOfMemoryError", "memory is short");
+            figures.note("million.heap.mebibytes", HEAP_MEBIBYTES);
         }
     }
 
-    /** They fit into less; but then a quarter of the heap is not free any more, and new work is refused. */
-    private static NodeProcess start(Path directory, Path data) throws IOException {
-        return NodeProcess.start(directory.resolve("output"), data, "export _JAVA_OPTIONS='-Xmx2g -Xmn128m';");
+    /** As in a container with a limit of one. Java is only told so: it is not kept from the others. */
+    @Test
+    void aNodeWithOneProcessorWritesTheirSnapshot(@TempDir Path directory) throws IOException {
+        Path many = FilledLog.of(directory, Integer.getInteger("figures.million"), "bank", Ports.free());
+        try (NodeProcess node = start(many, "-XX:ActiveProcessorCount=1")) {
+            await().atMost(Duration.ofMinutes(1)).until(() -> node.output().contains("Delivery starts"));
+            stallOfASnapshot("a node with one processor", node);
+        }
     }
 
-    /** Of processor time, with all that the node does meanwhile; it is warmed up first. */
-    private static double commitMicros(String way, NodeProcess node) throws IOException, InterruptedException {
+    /** With all of its heap at once: the serial collector lets it grow by full collections, of a second each. */
+    private static NodeProcess start(Path data, String option) throws IOException {
+        String options = "export _JAVA_OPTIONS='-Xms%dm -Xmx%<dm -Xmn128m %s';".formatted(HEAP_MEBIBYTES, option);
+        return NodeProcess.start(data.resolveSibling("output"), data, options);
+    }
+
+    /** Processor time of a commit, with all that a node does meanwhile; in turns, as the machine's speed changes. */
+    private void compare(NodeProcess empty, NodeProcess full) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "")) {
-            CommitLoad load = new CommitLoad(List.of(node.process().toHandle()), bank);
-            double sum = 0;
-            for (int i = 0; i < SLICES; i++) {
-                load.together("warming up", 4, 16, List.of(node.port()));
+            List<Double> ratios = new ArrayList<>();
+            for (int pair = 0; pair < WARM_UP + PAIRS; pair++) {
+                ratios.add(commitMicros("beside many", full, bank) / commitMicros("beside 1,000", empty, bank));
             }
-            for (int i = 0; i < SLICES; i++) {
-                sum += load.together(way, 4, 16, List.of(node.port())).micros();
-            }
-            return sum / SLICES;
+            figures.note("million.cost", CommitLoad.medianOfLast(PAIRS, ratios));
         }
+    }
+
+    private static double commitMicros(String way, NodeProcess node, SmallParticipant bank)
+            throws InterruptedException {
+        CommitLoad.Result result =
+                new CommitLoad(List.of(node.process().toHandle()), bank).together(way, 4, 16, List.of(node.port()));
+        assertThat(result.refused()).as("calls refused %s", way).isZero();
+        return result.micros();
+    }
+
+    private static long stallOfASnapshot(String which, NodeProcess node) {
+        Runnable commit = () -> post(node, "/v1/transactions/" + NodeProcess.identifier() + "/commit", COMMIT);
+        commit.run();
+        long before = longestStall(commit, () -> pause(5_000));
+        long meanwhile = longestStall(commit, () -> post(node, "/v1/cluster/snapshots", ""));
+        System.out.printf("%s: longest stall %d ms, while their snapshot is written %d ms%n", which, before, meanwhile);
+        return meanwhile;
+    }
+
+    private static void post(NodeProcess node, String path, String body) {
+        assertThatCode(() ->
+                        assertThat(node.post(path, body).statusCode()).as(path).isEqualTo(200))
+                .doesNotThrowAnyException();
     }
 
     private static RatisLog open(RaftOptions options) {
@@ -176,20 +209,22 @@ class MillionFigures {
         log.append(ends).join();
     }
 
-    /** The longest time without an answer to somebody who commits all the time. */
-    private static long longestStall(RatisLog log, Runnable meanwhile) throws InterruptedException {
-        AtomicLong longest = new AtomicLong();
-        Thread commits = Thread.ofPlatform().start(() -> {
-            while (!Thread.currentThread().isInterrupted()) {
-                long begin = System.nanoTime();
-                log.append(FilledLog.commits(1, "bank")).join();
-                longest.accumulateAndGet(System.nanoTime() - begin, Math::max);
-            }
-        });
-        meanwhile.run();
-        commits.interrupt();
-        commits.join();
-        return NANOSECONDS.toMillis(longest.get());
+    private static long longestStall(RatisLog log, Runnable meanwhile) {
+        return longestStall(() -> log.append(FilledLog.commits(1, "bank")).join(), meanwhile);
+    }
+
+    /** The longest time without an answer to somebody who commits all the time, in milliseconds. */
+    private static long longestStall(Runnable commit, Runnable meanwhile) {
+        CompletableFuture<Void> beside = CompletableFuture.runAsync(
+                meanwhile, task -> Thread.ofPlatform().start(task));
+        long longest = 0;
+        while (!beside.isDone()) {
+            long begin = System.nanoTime();
+            commit.run();
+            longest = Math.max(longest, System.nanoTime() - begin);
+        }
+        beside.join();
+        return NANOSECONDS.toMillis(longest);
     }
 
     private static void pause(long millis) {

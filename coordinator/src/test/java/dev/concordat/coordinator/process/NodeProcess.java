@@ -40,7 +40,8 @@ final class NodeProcess implements AutoCloseable {
         this.url = "http://127.0.0.1:" + port;
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         UnpackedJar jar = UnpackedJar.of(JAR);
-        String command = before + " exec '" + java + "' -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 '"
+        String command = before + " exec '" + java
+                + "' -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m '"
                 + String.join("' '", jar.words()) + "' --server.port=" + port + " --concordat.data-dir='" + dataDir
                 + "' " + String.join(" ", arguments);
         this.process = new ProcessBuilder("bash", "-c", command)
@@ -138,7 +139,7 @@ final class NodeProcess implements AutoCloseable {
         return "{\"await\":\"decision\",\"branches\":[" + String.join(",", branches) + "]}";
     }
 
-    private static String identifier() {
+    static String identifier() {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
         return TransactionId.of(System.currentTimeMillis(), random).value();

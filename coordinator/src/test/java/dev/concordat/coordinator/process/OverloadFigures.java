@@ -15,9 +15,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Figures, not a test of the build: what 64 callers get of a node, what they and many more get ({@code -Dfigures.callers}), and
@@ -32,31 +33,28 @@ class OverloadFigures {
 
     private final Figures figures = new Figures(Path.of("target", "figures.properties"));
 
-    @Test
-    void beforeDuringAndAfter(@TempDir Path directory) throws IOException, InterruptedException {
+    /** A node for each crowd: its small heap has no room to remember the commits of both. */
+    @ParameterizedTest
+    @EnumSource
+    void beforeDuringAndAfter(Manners manners, @TempDir Path directory) throws IOException, InterruptedException {
         // Otherwise what nobody takes fills the memory, and new work is refused for that.
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), "")) {
             node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
-            phase(node, USUAL, 15, "warm", Manners.PATIENT);
-            phase(node, USUAL, 15, "usual", Manners.PATIENT);
+            phase(node, USUAL, 15, manners + ".warm", Manners.PATIENT);
             // Machines get faster and slower within minutes, so that a crowd is compared with both its sides.
-            crowd(node, "crowd", "after", "again", Manners.PATIENT);
-            crowd(node, "impatient", "after.impatient", "last", Manners.IMPATIENT);
+            phase(node, USUAL, 15, manners + ".before", Manners.PATIENT);
+            int seconds = Integer.getInteger("figures.crowd", 20);
+            phase(node, Integer.getInteger("figures.callers"), seconds, manners + ".crowd", manners);
+            phase(node, USUAL, 5, manners + ".after", Manners.PATIENT);
+            phase(node, USUAL, 15, manners + ".later", Manners.PATIENT);
         }
     }
 
     /** What a caller does who is refused. */
-    private enum Manners {
+    enum Manners {
         PATIENT,
         IMPATIENT
-    }
-
-    private void crowd(NodeProcess node, String during, String after, String again, Manners manners)
-            throws InterruptedException {
-        phase(node, Integer.getInteger("figures.callers"), Integer.getInteger("figures.crowd", 20), during, manners);
-        phase(node, USUAL, 5, after, Manners.PATIENT);
-        phase(node, USUAL, 15, again, Manners.PATIENT);
     }
 
     /** What the node's process holds, in MiB. */

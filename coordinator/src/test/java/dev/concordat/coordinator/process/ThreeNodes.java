@@ -26,6 +26,7 @@ final class ThreeNodes implements AutoCloseable {
             Path.of("target", "concordat-coordinator.jar").toAbsolutePath();
     private static final String LAUNCHER = "org.springframework.boot.loader.launch.PropertiesLauncher";
     private static final Duration STOPPING = Duration.ofSeconds(30);
+    private static final Duration FOLLOWERS_FORGOTTEN = Duration.ofSeconds(5);
     private static final int NODES = 3;
 
     private final Path jar;
@@ -80,6 +81,13 @@ final class ThreeNodes implements AutoCloseable {
         throw new IllegalStateException("nobody leads");
     }
 
+    /** The leader's port, once it has forgotten that followers had callers: until then it works in another way (ADR 41). */
+    List<Integer> leaderAlone() throws IOException, InterruptedException {
+        // It does not tell when that is.
+        Thread.sleep(FOLLOWERS_FORGOTTEN);
+        return List.of(ports.get(leader()));
+    }
+
     /** @param build classes to put in front of the jar, or null for the jar as it is */
     void start(int node, @Nullable Path build) throws IOException {
         running.set(node, launch(node, build));
@@ -88,7 +96,8 @@ final class ThreeNodes implements AutoCloseable {
     private Process launch(int node, @Nullable Path build) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        command.addAll(
+                List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
         command.addAll(options);
         command.addAll(
                 build == null

@@ -1,11 +1,14 @@
 package dev.concordat.benchmark;
 
+import dev.concordat.testing.Profile;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Subjects in turn, again and again. */
 final class Comparison {
@@ -78,5 +81,14 @@ final class Comparison {
             }
         }
         return slices;
+    }
+
+    /** Where the processor time of its JVMs goes, as a table in Markdown; over as long as all of its slices take. */
+    String profile(String title, Subject subject, int callers) throws IOException, InterruptedException {
+        Map<String, ProcessHandle> jvms = new TreeMap<>(subject.processes());
+        jvms.put(Meter.CALLER, ProcessHandle.current());
+        Duration length = slice.multipliedBy(rounds);
+        return Profile.of(
+                title, jvms, () -> Slice.of(subject, callers, length, meter).perSecond() * length.toSeconds());
     }
 }

@@ -12,6 +12,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -73,7 +74,7 @@ public final class Cost {
             subjects.put("Atomikos", () -> new Atomikos(first, second, stores));
             subjects.put("Concordat, one coordinator", () -> new Concordat(first, second, one));
             subjects.put("Concordat, three coordinators", () -> new Concordat(first, second, three));
-            compare("In one process", "in-one-process", subjects);
+            compare("In one process", "in-one-process", subjects, List.of("Narayana", "Concordat, three coordinators"));
         }
     }
 
@@ -86,7 +87,7 @@ public final class Cost {
             subjects.put("not atomic", () -> new Calls(ofOne, one, false));
             subjects.put("one coordinator", () -> new Calls(ofOne, one, true));
             subjects.put("three coordinators", () -> new Calls(ofThree, three, true));
-            compare("Two services", "two-services", subjects);
+            compare("Two services", "two-services", subjects, List.of("not atomic", "one coordinator"));
         }
     }
 
@@ -94,7 +95,9 @@ public final class Cost {
         return new Coordinators(count, settings.repository(), settings.target());
     }
 
-    private void compare(String title, String file, Map<String, Supplier<Subject>> makers) throws Exception {
+    /** @param profiled those that a goal compares */
+    private void compare(String title, String file, Map<String, Supplier<Subject>> makers, List<String> profiled)
+            throws Exception {
         Map<String, Subject> subjects = new LinkedHashMap<>();
         makers.forEach((name, maker) -> {
             if (subjects.isEmpty() || settings.wants(name)) {
@@ -117,6 +120,11 @@ public final class Cost {
             }
             StringBuilder text = new StringBuilder();
             tables.forEach(table -> text.append(table.markdown()));
+            for (String name : profiled) {
+                if (subjects.containsKey(name)) {
+                    text.append(profiles(title + ", " + name, subjects.get(name), comparison));
+                }
+            }
             String counts = new Counts(postgres).markdown(title, subjects);
             OUT.println(counts);
             text.append(counts);
@@ -126,6 +134,18 @@ public final class Cost {
         } finally {
             subjects.values().forEach(Subject::close);
         }
+    }
+
+    /** With the most callers, and with the fewest. */
+    private String profiles(String title, Subject subject, Comparison comparison) throws Exception {
+        StringBuilder text = new StringBuilder();
+        List<Integer> all = settings.callers();
+        for (int callers : new LinkedHashSet<>(List.of(all.getLast(), all.getFirst()))) {
+            text.append(comparison.profile(title + ", " + callers + " at once", subject, callers))
+                    .append('\n');
+        }
+        OUT.print(text);
+        return text.toString();
     }
 
     /** What was taken from one side is on the other, once all decisions are told. */

@@ -1,19 +1,15 @@
 package dev.concordat.benchmark;
 
+import dev.concordat.testing.FlightRecording;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import jdk.jfr.consumer.RecordedEvent;
-import jdk.jfr.consumer.RecordingFile;
 
 /** Those of the coordinators, on while something is counted. */
 final class FlightRecorders {
 
-    private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
     private static final List<String> EVENTS = List.of(
             "+dev.concordat.Entry#enabled=true",
             "+dev.concordat.Callback#enabled=true",
@@ -21,19 +17,18 @@ final class FlightRecorders {
             "+jdk.FileForce#enabled=true",
             "+jdk.FileForce#threshold=0ms");
 
-    private final List<ProcessHandle> nodes;
+    private final List<FlightRecording> recordings;
 
-    private FlightRecorders(List<ProcessHandle> nodes) {
-        this.nodes = nodes;
+    private FlightRecorders(List<FlightRecording> recordings) {
+        this.recordings = recordings;
     }
 
     static FlightRecorders start(List<ProcessHandle> nodes) throws IOException, InterruptedException {
+        List<FlightRecording> recordings = new ArrayList<>();
         for (ProcessHandle node : nodes) {
-            List<String> words = new ArrayList<>(List.of("JFR.start", "name=counts", "settings=none"));
-            words.addAll(EVENTS);
-            ask(node, words);
+            recordings.add(FlightRecording.start(node, EVENTS));
         }
-        return new FlightRecorders(nodes);
+        return new FlightRecorders(recordings);
     }
 
     /** How often something happened. */
@@ -67,22 +62,9 @@ final class FlightRecorders {
     /** Ends the recording. */
     Seen stop() throws IOException, InterruptedException {
         List<RecordedEvent> events = new ArrayList<>();
-        for (ProcessHandle node : nodes) {
-            Path file = Files.createTempFile("concordat-counts-", ".jfr");
-            ask(node, List.of("JFR.stop", "name=counts", "filename=" + file));
-            events.addAll(RecordingFile.readAllEvents(file));
-            Files.delete(file);
+        for (FlightRecording recording : recordings) {
+            events.addAll(recording.stop());
         }
         return new Seen(events);
-    }
-
-    private static void ask(ProcessHandle node, List<String> words) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(JCMD.toString(), Long.toString(node.pid())));
-        command.addAll(words);
-        Process asked = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (asked.waitFor() != 0) {
-            throw new IllegalStateException(command + " failed: " + said);
-        }
     }
 }

@@ -32,8 +32,10 @@ public final class Goals {
 
     public static void main(String[] arguments) throws Exception {
         Settings settings = Settings.ofSystem();
-        Map<String, Double> figures = new TreeMap<>(
-                new Figures(settings.repository().resolve("coordinator/target/figures.properties")).read());
+        Map<String, Double> figures = new TreeMap<>();
+        for (String module : List.of("participant-starter", "coordinator")) {
+            figures.putAll(new Figures(settings.repository().resolve(module + "/target/figures.properties")).read());
+        }
         figures.putAll(ofCost(settings.target()).read());
         figures.put(
                 "bank.back",
@@ -49,23 +51,20 @@ public final class Goals {
         services();
         nodes();
         memory();
-        crowd("1,500 callers", "crowd", "usual", "after", "again");
-        crowd(
-                "64 beside 1,436 who come back at once, whatever they are told",
-                "impatient",
-                "again",
-                "after.impatient",
-                "last");
+        crowd("1,500 callers", "PATIENT");
+        crowd("64 beside 1,436 who come back at once, whatever they are told", "IMPATIENT");
         return "| | goal | now | |\n|---|---|---|---|\n" + String.join("\n", rows) + "\n";
     }
 
     /** Beside 64 callers, just before and just after it. */
-    private void crowd(String who, String meanwhile, String before, String after, String last) {
+    private void crowd(String who, String manners) {
+        String before = manners + ".before";
+        String meanwhile = manners + ".crowd";
         atMost(who + ": p99, in that of 64", 5, of(meanwhile + ".p99") / of(before + ".p99"), "times");
         atLeast(
                 "and commits a second of 64 in the five seconds after, beside before",
                 0.9,
-                of(after + ".rate") / of(before + ".rate"),
+                of(manners + ".after.rate") / of(before + ".rate"),
                 "");
         atMost(
                 "and memory of that node's process, in that before",
@@ -74,11 +73,14 @@ public final class Goals {
                 "times");
         noted(
                 "and their commits a second, beside 64 before and after",
-                2 * of(meanwhile + ".rate") / (of(before + ".rate") + of(last + ".rate")));
+                2 * of(meanwhile + ".rate") / (of(before + ".rate") + of(manners + ".later.rate")),
+                "");
     }
 
     private void services() {
         atLeast("two services, 64 callers: transfers a second, beside without atomicity", 0.5, with(64, "share"), "");
+        noted("the same, 16 callers", with(16, "share"), "");
+        noted("the same, one caller", with(1, "share"), "");
         atMost("two services, one caller: p50 more than without", 2, with(1, "p50") - without(1, "p50"), "ms");
         atMost(
                 "two services, 64 callers: processor time of services and coordinator, in that without",
@@ -91,6 +93,7 @@ public final class Goals {
                 inOneProcess("Concordat,-three-coordinators")
                         / Math.max(inOneProcess("Narayana"), inOneProcess("Atomikos")),
                 "");
+        atMost("phase one of a branch with one statement: round trips", 2, of("branch.round.trips"), "");
         atMost("a killed bank is back, while 16 clients go on", 6, of("bank.back"), "s");
     }
 
@@ -98,11 +101,10 @@ public final class Goals {
         atLeast("one node: commits a second", 15_000, of("node.rate"), "");
         atMost("one node: processor time of a commit", 100, of("node.micros"), "us");
         atLeast("three nodes, asked at the leader: commits a second", 9_000, of("cluster.leader.rate"), "");
-        atLeast(
-                "three nodes, asked at any, beside the leader",
-                0.9,
-                of("cluster.any.rate") / of("cluster.leader.rate"),
-                "");
+        atLeast("three nodes, asked at any, beside the leader", 0.9, of("cluster.any.share"), "");
+        noted("with the first compiler alone, one node: commits a second", of("node.unpacked.64.rate"), "");
+        noted("and processor time of a commit", of("node.unpacked.64.micros"), "us");
+        noted("and three nodes, asked at the leader: commits a second", of("cluster.unpacked.rate"), "");
         atMost("start to ready: processor time", 5, of("start.cpu.millis") / MILLIS, "s");
         atMost("kill -9 with 100,000 undelivered transactions: ready", 10, of("restart.millis") / MILLIS, "s");
         atMost("kill -9 with a million of them: ready", 20, of("restart.million.millis") / MILLIS, "s");
@@ -112,11 +114,8 @@ public final class Goals {
         atMost("a finished transaction", 100, of("finished.bytes"), "bytes");
         atMost("an undelivered one", 1_024, of("undelivered.bytes"), "bytes");
         atMost("a million of them: heap", 1_536, of("million.heap.mebibytes"), "MiB");
-        atMost(
-                "a commit beside them, in one beside 1,000",
-                1.2,
-                of("million.node.micros") / of("thousand.node.micros"),
-                "times");
+        atMost("a commit beside them, in one beside 1,000", 1.2, of("million.cost"), "times");
+        noted("longest stall of commits while their snapshot is written", of("million.stall.millis"), "ms");
     }
 
     private double inOneProcess(String subject) {
@@ -144,8 +143,8 @@ public final class Goals {
         row(what, "at most", goal, now, unit, now <= goal);
     }
 
-    private void noted(String what, double now) {
-        rows.add("| " + what + " | | " + say(now, "") + " | |");
+    private void noted(String what, double now, String unit) {
+        rows.add("| " + what + " | | " + say(now, unit) + " | |");
     }
 
     private void row(String what, String bound, double goal, double now, String unit, boolean met) {

@@ -7,7 +7,7 @@ import java.util.Map;
 /** A way to move money between two databases. Thread-safe. */
 interface Subject extends AutoCloseable {
 
-    /** Takes one from an account of the first database and adds it to one of the second; returns when that is decided. */
+    /** Takes one from an account of the first database and adds it to one of the second; returns when both show it. */
     void transfer(int from, int to) throws Exception;
 
     /** Processes that work for it, by what they are called in the table; beside this one and the databases. */

@@ -9,8 +9,10 @@ import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.testing.Database;
+import dev.concordat.testing.Figures;
 import dev.concordat.testing.PostgresServer;
 import java.net.URI;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -92,6 +94,7 @@ class RoundTripsIT {
     void aWritingBranchTakesTwoRoundTripsInPhaseOneAndOneInPhaseTwo() throws Exception {
         wire.reset();
         write("counted");
+        new Figures(Path.of("target", "figures.properties")).note("branch.round.trips", wire.roundTrips());
 
         assertThat(wire.roundTrips())
                 .as("round trips of phase one: %s", wire.texts())
