@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -18,8 +19,16 @@ final class ClientThreads {
     /** Longer than between two renewals of a lease. */
     private static final int IDLE_SECONDS = 10;
 
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), ClientThreads::thread);
+    private final ExecutorService threads;
+
+    ClientThreads() {
+        this(ClientThreads::thread);
+    }
+
+    ClientThreads(ThreadFactory factory) {
+        this.threads = new ThreadPoolExecutor(
+                0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+    }
 
     /** It outlives the transaction whose call starts it, so it inherits nothing. */
     private static Thread thread(Runnable task) {
@@ -28,8 +37,16 @@ final class ClientThreads {
         return thread;
     }
 
-    /** Whoever cancels the result interrupts the call, unless it has ended. */
+    /** Whoever cancels the result interrupts the call, unless it has ended. It fails if the system has no thread for it. */
     <T> CompletableFuture<T> call(Callable<T> call) {
+        try {
+            return start(call);
+        } catch (OutOfMemoryError noThread) {
+            return CompletableFuture.failedFuture(noThread);
+        }
+    }
+
+    private <T> CompletableFuture<T> start(Callable<T> call) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Future<?> running = threads.submit(() -> {
             try {
@@ -46,7 +63,17 @@ final class ClientThreads {
         return result;
     }
 
+    /** For a short task that must not get lost: without a thread for it, that of the timer runs it. */
     void later(Runnable task, long nanos) {
-        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, threads).execute(task);
+        CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, this::runAnyway)
+                .execute(task);
+    }
+
+    private void runAnyway(Runnable task) {
+        try {
+            threads.execute(task);
+        } catch (OutOfMemoryError noThread) {
+            task.run();
+        }
     }
 }

@@ -55,4 +55,17 @@ class ClientThreadsTest {
 
         assertThat(isPlain).succeedsWithin(BOUND).isEqualTo(true);
     }
+
+    @Test
+    void withoutThreadsACallFailsAndWhatIsDueStillRuns() {
+        ClientThreads none = new ClientThreads(task -> {
+            throw new OutOfMemoryError("unable to create native thread");
+        });
+        CompletableFuture<Boolean> ran = new CompletableFuture<>();
+
+        none.later(() -> ran.complete(true), 1);
+
+        assertThat(none.call(() -> true)).isCompletedExceptionally();
+        assertThat(ran).succeedsWithin(BOUND);
+    }
 }
