@@ -361,7 +361,7 @@
         <it.test>*Figures,UndeliveredMemoryTest,SummariesTest</it.test>
         <it.forks>1</it.forks>
         <!-- A million transactions are in the memory of the process that measures. -->
-        <it.jvm>-Xmx1536m -Xmn128m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</it.jvm>
+        <it.jvm>-Xms1536m -Xmx1536m -Xmn128m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</it.jvm>
       </properties>
       <build>
         <plugins>

@@ -35,15 +35,19 @@ class CommitFigures {
             register(bank, node);
             CommitLoad load = new CommitLoad(List.of(node.process().toHandle()));
             List<Integer> port = List.of(node.port());
+            List<CommitLoad.Result> grouped = new ArrayList<>();
             for (int round = 0; round < Integer.getInteger("figures.rounds"); round++) {
                 for (int callers : new int[] {64, 16}) {
                     load.bySpringMvc("by Spring MVC", callers, port);
                     load.alone("without it", callers, port);
-                    CommitLoad.Result grouped = load.together("in groups", 4, callers / 4, port);
-                    figures.note("node.unpacked." + callers + ".rate", grouped.rate());
-                    figures.note("node.unpacked." + callers + ".micros", grouped.micros());
+                    CommitLoad.Result result = load.together("in groups", 4, callers / 4, port);
+                    if (callers == 64) {
+                        grouped.add(result);
+                    }
                 }
             }
+            figures.note("node.unpacked.rate", lately(grouped).rate());
+            figures.note("node.unpacked.micros", lately(grouped).micros());
         }
     }
 
@@ -69,6 +73,11 @@ class CommitFigures {
             }
             figures.note("node.rate", lately(results).rate());
             figures.note("node.micros", lately(results).micros());
+            profile(
+                    "a commit of 66 at one node",
+                    Map.of("node", node.process().toHandle()),
+                    load,
+                    List.of(node.port()));
         }
     }
 
@@ -110,19 +119,23 @@ class CommitFigures {
             }
             figures.note("cluster.leader.rate", CommitLoad.medianOfLast(PAIRS, rates));
             figures.note("cluster.any.share", CommitLoad.medianOfLast(PAIRS, shares));
-            profile("a commit of 66 at the leader", nodes, load, nodes.leaderAlone());
-            profile("a commit of 66 at all nodes", nodes, load, ports);
+            profile("a commit of 66 at the leader", byRole(nodes), load, nodes.leaderAlone());
+            profile("a commit of 66 at all nodes", byRole(nodes), load, ports);
         }
     }
 
-    private static void profile(String title, ThreeNodes nodes, CommitLoad load, List<Integer> ports)
-            throws IOException, InterruptedException {
+    private static Map<String, ProcessHandle> byRole(ThreeNodes nodes) throws IOException, InterruptedException {
         Map<String, ProcessHandle> byRole = new LinkedHashMap<>();
         int leader = nodes.leader();
         for (int i = 0; i < 3; i++) {
             byRole.put(i == 0 ? "leader" : "follower " + i, nodes.processes().get((leader + i) % 3));
         }
-        System.out.println(Profile.of(title, byRole, () -> {
+        return byRole;
+    }
+
+    private static void profile(String title, Map<String, ProcessHandle> nodes, CommitLoad load, List<Integer> ports)
+            throws IOException, InterruptedException {
+        System.out.println(Profile.of(title, nodes, () -> {
             double commits = 0;
             for (int slice = 0; slice < LAST; slice++) {
                 commits += load.together("profiled", 6, 11, ports).rate() * CommitLoad.SECONDS;

@@ -105,7 +105,8 @@ final class CommitLoad {
                 .mapToObj(i -> "{\"transaction\":\"" + newId() + "\"," + branches)
                 .collect(Collectors.joining(",", "{\"commits\":[", "]}"));
         return connection.post("/v1/commits", JSON, body) == 200
-                && !connection.body().contains("\"status\":503");
+                && !connection.body().contains("\"status\":4")
+                && !connection.body().contains("\"status\":5");
     }
 
     private static TransactionId newId() {

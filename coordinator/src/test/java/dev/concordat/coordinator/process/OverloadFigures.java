@@ -92,6 +92,14 @@ class OverloadFigures {
         int all = sorted.length + ofImpatient.size();
         figures.note(name + ".rate", all / (double) seconds);
         figures.note(name + ".p99", millis(sorted, 0.99));
+        long[] admitted = Stream.concat(nanos.stream(), ofImpatient.stream())
+                .mapToLong(Long::longValue)
+                .sorted()
+                .toArray();
+        figures.note(name + ".admitted.p99", millis(admitted, 0.99));
+        figures.note(name + ".patient.rate", sorted.length / (double) seconds);
+        figures.note(name + ".refused.rate", refused.get() / (double) seconds);
+        figures.note(name + ".failed", (double) failed.get());
         System.out.printf(
                 "%s, %d callers: %d commits/s; of the patient ones p50 %.0f ms, p99 %.0f ms; refused %d, failed %d; the node holds %.0f MiB%n",
                 name,
@@ -117,8 +125,11 @@ class OverloadFigures {
                 ThreadLocalRandom.current().nextBytes(random);
                 String id = TransactionId.of(System.currentTimeMillis(), random).value();
                 long begin = System.nanoTime();
-                if (connection.post("/v1/transactions/" + id + "/commit", BODY) == 200) {
+                int status = connection.post("/v1/transactions/" + id + "/commit", BODY);
+                if (status == 200) {
                     nanos.add(System.nanoTime() - begin);
+                } else if (status != 503 || !connection.body().contains("overloaded")) {
+                    failed.incrementAndGet();
                 } else {
                     refused.incrementAndGet();
                     if (patient) {

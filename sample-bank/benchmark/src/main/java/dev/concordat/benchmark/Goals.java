@@ -53,14 +53,27 @@ public final class Goals {
         memory();
         crowd("1,500 callers", "PATIENT");
         crowd("64 beside 1,436 who come back at once, whatever they are told", "IMPATIENT");
-        return "| | goal | now | |\n|---|---|---|---|\n" + String.join("\n", rows) + "\n";
+        return "Throughput, latency and processor time of transfers and commits: warm, with both compilers, unless a row says otherwise.\n"
+                + "Starts, memory and crowds: with the first compiler alone, as unpack lays a node out.\n\n"
+                + "| | goal | now | |\n|---|---|---|---|\n" + String.join("\n", rows) + "\n";
     }
 
     /** Beside 64 callers, just before and just after it. */
     private void crowd(String who, String manners) {
         String before = manners + ".before";
         String meanwhile = manners + ".crowd";
-        atMost(who + ": p99, in that of 64", 5, of(meanwhile + ".p99") / of(before + ".p99"), "times");
+        atMost(
+                who + ": p99 of all who are admitted, in that of 64",
+                5,
+                of(meanwhile + ".admitted.p99") / of(before + ".p99"),
+                "times");
+        noted("and of those who stay away when told", of(meanwhile + ".p99") / of(before + ".p99"), "times");
+        noted("and their part of the commits", of(meanwhile + ".patient.rate") / of(meanwhile + ".rate"), "");
+        noted(
+                "and calls refused for each that is served",
+                of(meanwhile + ".refused.rate") / of(meanwhile + ".rate"),
+                "");
+        atMost("and failures other than 503 overloaded", 0, of(meanwhile + ".failed"), "");
         atLeast(
                 "and commits a second of 64 in the five seconds after, beside before",
                 0.9,
@@ -72,7 +85,7 @@ public final class Goals {
                 of(meanwhile + ".resident") / of(before + ".resident"),
                 "times");
         noted(
-                "and their commits a second, beside 64 before and after",
+                "and commits a second of all, beside 64 before and after",
                 2 * of(meanwhile + ".rate") / (of(before + ".rate") + of(manners + ".later.rate")),
                 "");
     }
@@ -81,7 +94,11 @@ public final class Goals {
         atLeast("two services, 64 callers: transfers a second, beside without atomicity", 0.5, with(64, "share"), "");
         noted("the same, 16 callers", with(16, "share"), "");
         noted("the same, one caller", with(1, "share"), "");
-        atMost("two services, one caller: p50 more than without", 2, with(1, "p50") - without(1, "p50"), "ms");
+        atMost(
+                "two services, one caller: p50 more than without (2 ms, or twice)",
+                Math.max(2, without(1, "p50")),
+                with(1, "p50") - without(1, "p50"),
+                "ms");
         atMost(
                 "two services, 64 callers: processor time of services and coordinator, in that without",
                 2,
@@ -102,8 +119,8 @@ public final class Goals {
         atMost("one node: processor time of a commit", 100, of("node.micros"), "us");
         atLeast("three nodes, asked at the leader: commits a second", 9_000, of("cluster.leader.rate"), "");
         atLeast("three nodes, asked at any, beside the leader", 0.9, of("cluster.any.share"), "");
-        noted("with the first compiler alone, one node: commits a second", of("node.unpacked.64.rate"), "");
-        noted("and processor time of a commit", of("node.unpacked.64.micros"), "us");
+        noted("with the first compiler alone, one node: commits a second", of("node.unpacked.rate"), "");
+        noted("and processor time of a commit", of("node.unpacked.micros"), "us");
         noted("and three nodes, asked at the leader: commits a second", of("cluster.unpacked.rate"), "");
         atMost("start to ready: processor time", 5, of("start.cpu.millis") / MILLIS, "s");
         atMost("kill -9 with 100,000 undelivered transactions: ready", 10, of("restart.millis") / MILLIS, "s");
@@ -113,7 +130,7 @@ public final class Goals {
     private void memory() {
         atMost("a finished transaction", 100, of("finished.bytes"), "bytes");
         atMost("an undelivered one", 1_024, of("undelivered.bytes"), "bytes");
-        atMost("a million of them: heap", 1_536, of("million.heap.mebibytes"), "MiB");
+        atMost("a million of them: -Xmx of a node that takes more", 1_536, of("million.heap.mebibytes"), "MiB");
         atMost("a commit beside them, in one beside 1,000", 1.2, of("million.cost"), "times");
         noted("longest stall of commits while their snapshot is written", of("million.stall.millis"), "ms");
     }

@@ -18,7 +18,7 @@ enum Layer {
     CLIENT("HTTP clients", "org.apache.hc.", "jdk.internal.net.http."),
     JSON("JSON", "tools.jackson."),
     SPRING("Spring and Micrometer", "org.springframework.", "io.micrometer."),
-    THREADS("JDK: pools, pollers and timers");
+    THREADS("none of these: pools, pollers, timers");
 
     private final String title;
 

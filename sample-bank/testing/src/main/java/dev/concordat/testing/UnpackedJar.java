@@ -26,7 +26,8 @@ public record UnpackedJar(Path jar, List<String> options) {
     private static final String WANTED = "quick.start";
 
     /** For many JVMs on a small machine; not for measuring. A cache is for the same collector and compilers. */
-    public static final List<String> SMALL = List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx256m");
+    public static final List<String> SMALL =
+            List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:+UseSerialGC", "-Xmx256m");
 
     private static final String QUIET = "-Xlog:aot=off";
 

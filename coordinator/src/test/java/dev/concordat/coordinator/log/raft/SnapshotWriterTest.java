@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -64,6 +65,22 @@ class SnapshotWriterTest {
 
         assertThat(writer.publishOrStart()).isEqualTo(OLDER.getIndex());
         assertThat(writer.publishOrStart()).isEqualTo(RaftLog.INVALID_LOG_INDEX);
+    }
+
+    @Test
+    void oneThatIsDueTakesNoCarrierFromCallers() throws Exception {
+        told.countDown();
+        CompletableFuture<Thread> writing = new CompletableFuture<>();
+        SnapshotWriter watched = new SnapshotWriter(files, () -> {
+            writing.complete(Thread.currentThread());
+            return applied;
+        });
+
+        watched.publishOrStart();
+
+        Thread thread = writing.get(Cluster.BOUND.toSeconds(), TimeUnit.SECONDS);
+        assertThat(thread.join(Cluster.BOUND)).isTrue();
+        assertThat(thread.isVirtual()).isFalse();
     }
 
     /** Ratis would end the node: its snapshots never become older. */
