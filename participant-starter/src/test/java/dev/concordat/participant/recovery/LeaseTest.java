@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -31,19 +32,7 @@ class LeaseTest {
     private final StubCoordinator coordinator = new StubCoordinator();
     private final CoordinatorContact contact = new CoordinatorContact(Duration.ofNanos(1));
     private final AtomicLong nanos = new AtomicLong();
-    private final Lease lease = new Lease(
-            new CoordinatorClient(new CoordinatorSettings(
-                    List.of(URI.create(coordinator.url())),
-                    null,
-                    Duration.ofSeconds(5),
-                    Duration.ofSeconds(5),
-                    Duration.ofSeconds(5))),
-            contact,
-            "concordat",
-            new ParticipantName("bank"),
-            List.of("i-1"),
-            new LeaseRequest("http://localhost:1", null),
-            nanos::get);
+    private final Lease lease = leaseOf(List.of("i-1"));
 
     private final Logger logger = (Logger) LoggerFactory.getLogger(Lease.class);
     private final ListAppender<ILoggingEvent> said = new ListAppender<>();
@@ -60,6 +49,22 @@ class LeaseTest {
         logger.detachAppender(said);
         logger.setLevel(null);
         coordinator.close();
+    }
+
+    private Lease leaseOf(List<String> names) {
+        return new Lease(
+                new CoordinatorClient(new CoordinatorSettings(
+                        List.of(URI.create(coordinator.url())),
+                        null,
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(5))),
+                contact,
+                "concordat",
+                new ParticipantName("bank"),
+                names,
+                new LeaseRequest("http://localhost:1", null),
+                nanos::get);
     }
 
     private List<String> asked() {
@@ -159,6 +164,8 @@ class LeaseTest {
     /** A branch is about to begin, and others behind it. */
     @Test
     void whoLooksDoesNotWaitForARenewalThatGetsNoAnswer() {
+        // Each name is waited for as long as a look may take: with a single one, both would end at the same moment.
+        Lease slow = leaseOf(IntStream.rangeClosed(1, 8).mapToObj(i -> "i-" + i).toList());
         CountDownLatch silence = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(1);
         coordinator.behave(request -> {
@@ -166,12 +173,12 @@ class LeaseTest {
             waitFor(silence);
             return StubCoordinator.committing(request);
         });
-        CompletableFuture<Void> renewal = CompletableFuture.runAsync(lease::renew);
+        CompletableFuture<Void> renewal = CompletableFuture.runAsync(slow::renew);
         waitFor(asked);
 
-        lease.look();
+        slow.look();
 
-        assertThat(renewal).isNotDone();
+        assertThat(asked()).noneMatch(request -> request.endsWith("/i-8"));
         silence.countDown();
         renewal.join();
     }
