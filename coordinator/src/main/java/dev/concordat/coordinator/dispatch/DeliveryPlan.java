@@ -70,9 +70,23 @@ final class DeliveryPlan {
     void deliver(Delivery delivery, long now) {
         Pending known = branches.get(Call.key(delivery));
         if (known == null) {
-            join(delivery, now);
+            Pending joined = join(delivery, now);
+            Target target = joined.queue.target;
+            if (target.isParticipant() && circuits.of(target) == Circuit.OPEN) {
+                heldBack.add(joined);
+            }
         } else if (known.stage == Pending.Stage.REPORTED) {
             known.askedAgain = true;
+        }
+    }
+
+    /**
+     * One of very many that were outstanding before: it is due, unless it is known. The log is not told why it waits, as a million
+     * such reports would take the place of commits; the outage of its participant is there.
+     */
+    void deliverOld(Delivery delivery, long now) {
+        if (!branches.containsKey(Call.key(delivery))) {
+            join(delivery, now);
         }
     }
 
@@ -325,16 +339,14 @@ final class DeliveryPlan {
         queues.values().forEach(TargetQueue::abandon);
     }
 
-    private void join(Delivery delivery, long now) {
+    private Pending join(Delivery delivery, long now) {
         String holder = delivery.attempts() < MOST_AT_HOLDER ? delivery.holder() : null;
         TargetQueue queue = queueTo(new Target(delivery.participant(), delivery.callback(), holder));
         Pending pending = new Pending(Call.key(delivery), queue, delivery.attempts(), now);
         branches.put(pending.key, pending);
         queue.join(pending);
-        if (queue.target.isParticipant() && circuits.of(queue.target) == Circuit.OPEN) {
-            heldBack.add(pending);
-        }
         reschedule(queue, now);
+        return pending;
     }
 
     private TargetQueue queueTo(Target target) {

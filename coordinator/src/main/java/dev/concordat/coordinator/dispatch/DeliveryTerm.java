@@ -8,7 +8,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one term of leadership delivers: begins with all that is outstanding in the state, and follows what is applied.
+ * What one term of leadership delivers: all that is outstanding in the state ({@link Inheritance}), and what is applied from then on.
  * Pure but for its own fields: what happened goes in, calls and commands come out. Not thread-safe.
  */
 final class DeliveryTerm {
@@ -19,9 +19,11 @@ final class DeliveryTerm {
      */
     static final int MOST_UNRECORDED = 2_000;
 
+    private static final long AT_ONCE = 0;
     private static final DeliveryPlan.Work NOTHING = new DeliveryPlan.Work(List.of(), List.of());
 
     private final DeliveryPlan plan;
+    private Inheritance inheritance = new Inheritance();
     private int unrecorded;
 
     /** @param state in which everything of earlier terms is applied */
@@ -31,7 +33,8 @@ final class DeliveryTerm {
     }
 
     private void load(CoordinatorState state, long now) {
-        state.forEachOutstanding(delivery -> plan.deliver(delivery, now));
+        inheritance = new Inheritance();
+        inheritance.next(state).forEach(delivery -> plan.deliver(delivery, now));
     }
 
     /** An entry of this term was applied here. */
@@ -90,11 +93,17 @@ final class DeliveryTerm {
 
     /** What is to be done now; every call must be followed by {@link #ended}. */
     DeliveryPlan.Work next(long now, CoordinatorState state) {
+        if (!inheritance.isRead()) {
+            inheritance.next(state).forEach(delivery -> plan.deliverOld(delivery, now));
+        }
         return mayCall() ? plan.next(now, state) : NOTHING;
     }
 
     /** When {@link #next} is to be asked again at the latest, in milliseconds since the epoch. */
     long wakeAt() {
+        if (!inheritance.isRead()) {
+            return AT_ONCE;
+        }
         return mayCall() ? plan.wakeAt() : Long.MAX_VALUE;
     }
 
@@ -102,7 +111,7 @@ final class DeliveryTerm {
         return unrecorded < MOST_UNRECORDED;
     }
 
-    /** Branches not yet known to have carried out their decision. */
+    /** Branches not yet known to have carried out their decision, as far as the state has been read. */
     int size() {
         return plan.size();
     }

@@ -168,7 +168,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         drop();
         if (now.leads) {
             deliveries = new DeliveryTerm(plans.get(), latest, clock.millis());
-            log.atInfo().addKeyValue("outstanding", deliveries.size()).log("Delivery starts");
+            log.atInfo()
+                    .addKeyValue("unfinished", latest.table().unfinished().size())
+                    .log("Delivery starts");
         }
     }
 

@@ -200,10 +200,15 @@ final class TargetQueue {
     void tryNow(long now) {
         rotation.startAfresh();
         lookAgain();
-        List.copyOf(waiting).forEach(pending -> {
+        // Of a million nearly all are due already, and to sort those anew would hold up every delivery for seconds.
+        List<Pending> later = new ArrayList<>();
+        for (Pending pending : waiting) {
             pending.failures = 0;
-            waitUntil(pending, Math.min(pending.dueAt, now));
-        });
+            if (pending.dueAt > now) {
+                later.add(pending);
+            }
+        }
+        later.forEach(pending -> waitUntil(pending, now));
     }
 
     void lookAgain() {

@@ -8,7 +8,6 @@ import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -130,17 +129,12 @@ public record CoordinatorState(
     /** Every delivery that is outstanding, oldest transaction first: what a new leader has to do. */
     public List<Delivery> outstanding() {
         List<Delivery> outstanding = new ArrayList<>();
-        forEachOutstanding(outstanding::add);
-        return outstanding;
-    }
-
-    /** The same one by one: there may be millions. */
-    public void forEachOutstanding(Consumer<Delivery> taker) {
         for (TransactionId id : table.unfinished()) {
             if (table.find(id) instanceof Undelivered undelivered) {
-                undelivered.deliveries().forEach(taker);
+                outstanding.addAll(undelivered.deliveries());
             }
         }
+        return outstanding;
     }
 
     /** How many there are. */

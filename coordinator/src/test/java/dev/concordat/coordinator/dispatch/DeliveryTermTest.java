@@ -162,10 +162,9 @@ class DeliveryTermTest {
     /** In a drain of 200,000 branches a quarter was told twice, as the log refuses what it cannot take down in time. */
     @Test
     void nobodyIsToldFasterThanTheLogCanTakeItDown() {
-        for (int i = 0; i < 2 * DeliveryTerm.MOST_UNRECORDED; i++) {
-            core.commit(prepared("1", "bank-a"));
-        }
         DeliveryTerm term = term();
+        backlog("bank-a", 2 * DeliveryTerm.MOST_UNRECORDED);
+        term.applied(allDelivered(), core.now);
         Deque<DeliveryPlan.Report> underWay = new ArrayDeque<>();
         for (List<Call> calls = calls(term); !calls.isEmpty(); calls = calls(term)) {
             calls.forEach(call -> underWay.addAll(term.ended(call, allDone(call), core.now)));
@@ -188,10 +187,9 @@ class DeliveryTermTest {
     @Test
     void whyManyWaitIsToldLittleByLittle() {
         int count = 2 * DeliveryPlan.MOST_EXPLAINED + 1;
-        for (int i = 0; i < count; i++) {
-            core.commit(prepared("1", "bank-of-nobody"));
-        }
         DeliveryTerm term = term();
+        backlog("bank-of-nobody", count);
+        term.applied(allDelivered(), core.now);
         List<Integer> reports = new ArrayList<>();
         for (int sum = 0; sum < count; sum += reports.getLast()) {
             reports.add(term.next(core.now, core.applied()).reports().size());
@@ -199,6 +197,64 @@ class DeliveryTermTest {
         }
 
         assertThat(reports).containsExactly(DeliveryPlan.MOST_EXPLAINED, DeliveryPlan.MOST_EXPLAINED, 1);
+    }
+
+    /** A new leader read a million before it delivered anything, which took up to 23 s. */
+    @Test
+    void whatWasUnderWayAndWhatIsNewDoNotWaitUntilABacklogIsRead() {
+        backlog("bank-of-nobody", 10 * Inheritance.PART);
+        TransactionId underWay = core.commit(prepared("1", "bank-a"));
+        DeliveryTerm term = term();
+        TransactionId fresh = core.commit(prepared("1", "bank-a"));
+        term.applied(delivered(fresh), core.now);
+
+        List<Call> calls = calls(term);
+
+        assertThat(calls).singleElement().satisfies(call -> assertThat(call.branches())
+                .extracting(BranchKey::transaction)
+                .containsExactly(underWay, fresh));
+        assertThat(term.size()).as("read meanwhile").isEqualTo(2 * Inheritance.PART + 1);
+        assertThat(term.wakeAt()).as("the rest is read without a pause").isLessThanOrEqualTo(core.now);
+    }
+
+    @Test
+    void eachBranchOfABacklogIsToldOnceWhateverEndsOrGetsLostWhileItIsRead() {
+        List<TransactionId> backlog = backlog("bank-a", 5 * Inheritance.PART + 1);
+        DeliveryTerm term = term();
+        core.apply(new Command.Acknowledge(backlog.removeFirst(), new BranchId("1")));
+        List<TransactionId> told = new ArrayList<>();
+
+        for (int step = 0; step < 100 && term.wakeAt() != Long.MAX_VALUE; step++) {
+            for (Call call : calls(term)) {
+                call.branches().forEach(branch -> told.add(branch.transaction()));
+                term.ended(call, allDone(call), core.now)
+                        .forEach(report -> term.submitted(awaited(report), core.apply(report.command()), core.now));
+            }
+            if (step == 1) {
+                term.missed(core.applied(), core.now);
+            }
+        }
+
+        assertThat(told).containsExactlyInAnyOrderElementsOf(backlog);
+        assertThat(core.applied().outstanding()).isEmpty();
+        assertThat(term.wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void ofABacklogOnlyTheNewestSayWhyTheyWait() {
+        backlog("bank-a", 10 * Inheritance.PART);
+        for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
+            circuits.notReached(new Target(new ParticipantName("bank-a"), null));
+        }
+        DeliveryTerm term = term();
+
+        List<DeliveryPlan.Report> reports = new ArrayList<>();
+        for (int step = 0; step < 10; step++) {
+            reports.addAll(term.next(core.now, core.applied()).reports());
+        }
+
+        assertThat(term.size()).isEqualTo(10 * Inheritance.PART);
+        assertThat(reports).hasSize(Inheritance.PART);
     }
 
     @Test
@@ -223,6 +279,14 @@ class DeliveryTermTest {
         return new DeliveryTerm(plan, core.applied(), core.now);
     }
 
+    private List<TransactionId> backlog(String participant, int count) {
+        List<TransactionId> ids = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            ids.add(core.commit(prepared("1", participant)));
+        }
+        return ids;
+    }
+
     private List<Call> calls(DeliveryTerm term) {
         return term.next(core.now, core.applied()).calls();
     }
@@ -241,6 +305,12 @@ class DeliveryTermTest {
         assertThat(calls(term)).as("not at once").isEmpty();
         core.now = term.wakeAt();
         assertThat(calls(term)).hasSize(1);
+    }
+
+    private List<Effect> allDelivered() {
+        return core.applied().outstanding().stream()
+                .<Effect>map(Effect.Deliver::new)
+                .toList();
     }
 
     private List<Effect> delivered(TransactionId id) {

@@ -57,6 +57,9 @@ class UndeliveredMemoryTest {
                 new Circuits(CircuitSettings.DEFAULT, InstantSource.fixed(now.instant())),
                 new Random(1));
         DeliveryTerm term = new DeliveryTerm(plan, state, now.millis());
+        for (int read = 0; read < COUNT; read += Inheritance.PART) {
+            term.next(now.millis(), state);
+        }
         assertThat(term.size()).isEqualTo(2 * COUNT);
         assertThat(state.countOutstanding()).isEqualTo(2 * COUNT);
         return List.of(state, term);
