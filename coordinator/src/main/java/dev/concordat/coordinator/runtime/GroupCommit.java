@@ -62,6 +62,9 @@ public final class GroupCommit implements Proposer {
     private final Duration bound;
     private final AtomicBoolean looksLater = new AtomicBoolean();
 
+    /** Whether what waits is worth an entry. Set after a command is added and taken before any is, so none is left behind. */
+    private final AtomicBoolean isDue = new AtomicBoolean();
+
     /**
      * @param gatherer runs what sends the commands that wait. If it lets other threads go first that are ready to run, their
      *     commands share the entry
@@ -93,9 +96,7 @@ public final class GroupCommit implements Proposer {
     @Override
     public CompletableFuture<Reply> submit(Command command) {
         CompletableFuture<Reply> answer = add(command);
-        if (underWay.get() < MAX_ENTRIES_UNDER_WAY) {
-            sendBy(gatherer, gathers);
-        }
+        sendSoon();
         return answer;
     }
 
@@ -109,8 +110,19 @@ public final class GroupCommit implements Proposer {
     @Override
     public CompletableFuture<Reply> submitWithOthers(Command command) {
         CompletableFuture<Reply> answer = add(command);
-        sendBy(later, looksLater);
+        if (waiting.size() < MAX_GROUP) {
+            sendBy(later, looksLater);
+        } else {
+            sendSoon();
+        }
         return answer;
+    }
+
+    private void sendSoon() {
+        isDue.set(true);
+        if (underWay.get() < MAX_ENTRIES_UNDER_WAY) {
+            sendBy(gatherer, gathers);
+        }
     }
 
     private CompletableFuture<Reply> add(Command command) {
@@ -133,20 +145,24 @@ public final class GroupCommit implements Proposer {
             return;
         }
         try {
-            executor.execute(() -> {
-                isOnItsWay.set(false);
-                sendWaiting();
-            });
+            executor.execute(() -> sendNow(isOnItsWay));
         } catch (RuntimeException | Error noThread) {
-            isOnItsWay.set(false);
-            sendWaiting();
+            sendNow(isOnItsWay);
         }
     }
 
+    private void sendNow(AtomicBoolean isOnItsWay) {
+        isOnItsWay.set(false);
+        isDue.set(true);
+        sendWaiting();
+    }
+
     private void sendWaiting() {
-        while (!waiting.isEmpty() && underWay.get() < MAX_ENTRIES_UNDER_WAY) {
+        while (underWay.get() < MAX_ENTRIES_UNDER_WAY && isDue.getAndSet(false)) {
             List<Waiting> group = new ArrayList<>(MAX_GROUP);
-            waiting.drainTo(group, MAX_GROUP);
+            if (waiting.drainTo(group, MAX_GROUP) == MAX_GROUP) {
+                isDue.set(true);
+            }
             if (!group.isEmpty()) {
                 try {
                     append(group);

@@ -134,6 +134,49 @@ class GroupCommitTest {
         assertThat(log.groupSizes()).containsExactly(1, 1);
     }
 
+    /** The acknowledgements of one commit come while the next one is flushed: a caller without pauses made 1.7 entries for each. */
+    @Test
+    void theEndOfAnotherEntryIsNoReasonForOneOfItsOwn() {
+        List<Runnable> later = new ArrayList<>();
+        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        var commit = patient.submit(new Command.AdvanceTime());
+        var acknowledgement = patient.submitWithOthers(new Command.AdvanceTime());
+
+        log.finishAll();
+
+        assertThat(commit).isDone();
+        assertThat(log.groupSizes()).containsExactly(1);
+        later.removeFirst().run();
+        log.finishAll();
+        assertThat(acknowledgement).isDone();
+    }
+
+    @Test
+    void whatHasWaitedForLongEnoughWhileTheLogWasBusyGoesWhenItIsNot() {
+        List<Runnable> later = new ArrayList<>();
+        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
+        for (int i = 0; i < GroupCommit.MAX_ENTRIES_UNDER_WAY; i++) {
+            var unused = patient.submit(new Command.AdvanceTime());
+        }
+        var acknowledgement = patient.submitWithOthers(new Command.AdvanceTime());
+        later.removeFirst().run();
+
+        log.finishAll();
+
+        assertThat(acknowledgement).isDone();
+    }
+
+    @Test
+    void whatFillsAnEntryWaitsForNobody() {
+        GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
+
+        for (int i = 0; i < GroupCommit.MAX_GROUP; i++) {
+            var unused = patient.submitWithOthers(new Command.AdvanceTime());
+        }
+
+        assertThat(log.groupSizes()).containsExactly(GroupCommit.MAX_GROUP);
+    }
+
     @Test
     void noThreadToGatherWithIsNoReasonToWait() {
         Executor none = task -> {
