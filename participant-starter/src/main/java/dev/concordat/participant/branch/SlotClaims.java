@@ -35,7 +35,13 @@ public final class SlotClaims {
     private final Set<String> endedMeanwhile = new LinkedHashSet<>();
     private int working;
     private int slots = UNKNOWN;
+
+    /** What others are likely to hold: the most that they had lately. */
     private int others;
+
+    /** What they held at the last look of any kind. */
+    private int othersNow;
+
     private int sharers = 1;
     private boolean full;
     private boolean looking;
@@ -81,12 +87,19 @@ public final class SlotClaims {
         return !full && (slots == UNKNOWN || held() < share(before));
     }
 
-    /** What others leave, and never less than an equal part: who came first does not keep the rest out. */
+    /**
+     * What others leave, and on the way to an equal part half of what is kept back: who came first sees that, gives way, and so on.
+     * What lost callers have left does not give way; later branches still find the other half then.
+     */
     private int share(int before) {
         int keptBack = slots >> Math.min(Integer.SIZE - 1, BITS_KEPT_BACK * (before + 1));
         int room = slots - reserve - keptBack;
+        // A later branch goes by what is free now: to be careful for it would cost the branches before it.
+        int left = room - (before == 0 ? others : othersNow);
+        int free = slots - reserve - othersNow;
+        int claimed = Math.min(room / sharers, free - Math.min(keptBack, free) / 2);
         // One at least, however many there are: who has none would never learn that some come free.
-        return room <= 0 ? 0 : Math.max(room - others, Math.max(1, room / sharers));
+        return room <= 0 ? 0 : Math.max(1, Math.max(left, claimed));
     }
 
     private int held() {
@@ -125,7 +138,8 @@ public final class SlotClaims {
         preparing.remove(gid);
         full = true;
         wanting = true;
-        others = Math.max(others, slots - prepared.size());
+        othersNow = slots - prepared.size();
+        others = Math.max(others, othersNow);
     }
 
     /** PREPARE failed for another reason. {@link #endsUnprepared} follows. */
@@ -140,6 +154,7 @@ public final class SlotClaims {
         endings++;
         if (since == null && !wasPreparing) {
             others = Math.max(0, others - 1);
+            othersNow = Math.max(0, othersNow - 1);
         } else {
             endingsOfOwn++;
         }
@@ -219,6 +234,7 @@ public final class SlotClaims {
             }
         }
         slots = most;
+        othersNow = foreign;
         sharers = owners.size() + Math.max(1, instances() - 1);
         seen.removeAll(endedMeanwhile);
         full = seen.size() >= most;

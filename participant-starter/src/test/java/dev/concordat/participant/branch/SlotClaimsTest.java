@@ -3,6 +3,7 @@ package dev.concordat.participant.branch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -73,9 +74,39 @@ class SlotClaimsTest {
 
     /** A service that begins while another one has all would never get a slot that comes free. */
     @Test
-    void whoComesLateGetsAnEqualPart() {
-        look(64, of("other", 60));
-        assertThat(begin(0)).isEqualTo((64 - 2 - 16) / 2);
+    void whoComesLateGetsAnEqualPartAsTheOtherOneGivesWay() {
+        int room = 64 - 2 - 16;
+        List<Integer> held = new ArrayList<>();
+        for (int own = 0; held.size() < 4; held.add(own)) {
+            look(64, of("other", room - own));
+            own += begin(0);
+        }
+        assertThat(held).containsExactly(8, 16, room / 2, room / 2);
+    }
+
+    @Test
+    void besideWhatDoesNotGiveWayLaterBranchesStillFindRoom() {
+        look(64, of("other", 64 - 2 - 16));
+        assertThat(begin(0)).isEqualTo(16 / 2);
+        assertThat(begin(1)).isPositive();
+    }
+
+    @Test
+    void whereOthersHoldNearlyAllHalfOfTheRestIsForFirstBranches() {
+        look(200, of("in-doubt", 180));
+        assertThat(begin(0)).isEqualTo((200 - 2 - 180) / 2);
+    }
+
+    @Test
+    void aLaterBranchTakesWhatOthersHaveJustLeftAndAFirstOneIsCareful() {
+        look(64, of("other", 20));
+        assertThat(claims.lookBegins()).isTrue();
+        claims.glanced(64, of("other", 1));
+
+        int first = begin(0);
+
+        assertThat(first).isEqualTo(64 - 2 - 16 - 20);
+        assertThat(first + begin(9)).isEqualTo(64 - 2 - 1);
     }
 
     /** Six of them, which end what any of them has prepared: an equal part is a sixth, and not the half of it for each. */
@@ -87,7 +118,7 @@ class SlotClaimsTest {
             claims.ended(gid("own", i), true, now);
             of("own", 5).forEach(gid -> claims.ended("another's " + gid, true, now));
         }
-        look(64, of("own", 60));
+        look(64, of("own", 40));
         assertThat(begin(0)).isEqualTo((64 - 2 - 16) / 6);
     }
 

@@ -45,18 +45,18 @@ class SlotCrowdTest {
         private final Random random;
         private final int number;
         private final double vanishing;
-        private int home;
+        private final int home;
         private int done;
         private int since;
         private int readyAt = -1;
         private final List<String> held = new ArrayList<>();
 
         /** Of its transactions, the part {@code vanishing} ends with the first branch, and nobody decides them. */
-        Caller(int number, Random random, double vanishing) {
+        Caller(int number, int home, Random random, double vanishing) {
             this.vanishing = vanishing;
             this.number = number;
             this.random = random;
-            this.home = number % 2;
+            this.home = home;
         }
 
         private SlotClaims at(int branch) {
@@ -125,9 +125,20 @@ class SlotCrowdTest {
         Random random = new Random(seed);
         List<Caller> callers = new ArrayList<>();
         for (int number = 0; number < CALLERS; number++) {
-            callers.add(new Caller(number, random, vanishing));
+            callers.add(new Caller(number, number % 2, random, vanishing));
         }
         return callers;
+    }
+
+    private void look(int now) {
+        if (now % SECOND == 0) {
+            lookAfter(now);
+        } else if (now % GLANCE == 0) {
+            services.forEach(service -> {
+                service.lookBegins();
+                service.glanced(SLOTS, server);
+            });
+        }
     }
 
     /** What each service does once a second: it looks, and has aborted what waited too long for its decision. */
@@ -166,14 +177,7 @@ class SlotCrowdTest {
         List<Caller> callers = callers(seed, 0);
         int total = 0;
         for (int now = 0; now < 20 * SECOND; now++) {
-            if (now % SECOND == 0) {
-                lookAfter(now);
-            } else if (now % GLANCE == 0) {
-                services.forEach(service -> {
-                    service.lookBegins();
-                    service.glanced(SLOTS, server);
-                });
-            }
+            look(now);
             for (Caller caller : callers) {
                 caller.tick(now);
             }
@@ -191,13 +195,28 @@ class SlotCrowdTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
     void whenAThirdOfTheCallersVanishTheOthersWaitForSecondsAndNotForTimeouts(long seed) {
-        List<Caller> callers = callers(seed, 1.0 / 3);
+        assertThat(longestStandstill(callers(seed, 1.0 / 3))).isLessThan(7 * SECOND);
+    }
+
+    /** The equal part of the other service was all that they had left free, and its first branches found no slot for their second. */
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    void thoseWhoVanishAtOneServiceStopNobodyWhoBeginsAtAnother(long seed) {
+        Random random = new Random(seed);
+        List<Caller> callers = new ArrayList<>();
+        for (int number = 0; number < CALLERS; number++) {
+            callers.add(number % 3 == 0 ? new Caller(number, 1, random, 1) : new Caller(number, 0, random, 0));
+        }
+
+        assertThat(longestStandstill(callers)).isLessThan(SECOND);
+    }
+
+    /** In a minute; milliseconds. */
+    private int longestStandstill(List<Caller> callers) {
         int last = 0;
         int longest = 0;
         for (int now = 0; now < 60 * SECOND; now++) {
-            if (now % SECOND == 0) {
-                lookAfter(now);
-            }
+            look(now);
             int before = commits[0] + commits[1];
             // Whoever comes first gets what is free.
             Collections.rotate(callers, 7);
@@ -209,6 +228,6 @@ class SlotCrowdTest {
                 last = now;
             }
         }
-        assertThat(Math.max(longest, 60 * SECOND - last)).isLessThan(7 * SECOND);
+        return Math.max(longest, 60 * SECOND - last);
     }
 }
