@@ -372,7 +372,7 @@
               <systemPropertyVariables>
                 <figures.rounds>3</figures.rounds>
                 <figures.slice>5</figures.slice>
-                <figures.warm>150</figures.warm>
+                <figures.warm>600</figures.warm>
                 <figures.seconds>30</figures.seconds>
                 <figures.callers>1500</figures.callers>
                 <figures.crowd>120</figures.crowd>

@@ -8,12 +8,16 @@ import com.sun.net.httpserver.HttpServer;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.testing.Figures;
 import dev.concordat.testing.Ports;
+import dev.concordat.testing.Profile;
+import dev.concordat.testing.Usage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +40,7 @@ import tools.jackson.databind.json.JsonMapper;
 class BacklogFigures {
 
     private static final int CLIENTS = 32;
+    private static final int STARTS = 5;
     private static final String UNFINISHED = "concordat_transactions_unfinished";
     private static final String BODY = "{\"await\":\"decision\",\"branches\":["
             + "{\"branch\":\"1\",\"participant\":\"bank\",\"vote\":\"prepared\"},"
@@ -56,9 +61,9 @@ class BacklogFigures {
     void aSmallHeapWhoseParticipantIsAway(@TempDir Path directory) throws Exception {
         int bank = Ports.free();
         Path output = directory.resolve("output");
-        start(directory.resolve("empty"), output, "start").close();
+        startEmpty(directory, output);
         Path data = FilledLog.of(directory, Integer.getInteger("figures.undelivered", 100_000), "bank", bank);
-        try (NodeProcess node = start(data, output, "restart")) {
+        try (NodeProcess node = restart(data, output)) {
             say(node);
             load(node, Integer.getInteger("figures.seconds"));
             say(node);
@@ -68,18 +73,32 @@ class BacklogFigures {
             load(node, 10);
             say(node);
             assertThat(node.output()).doesNotContain("OutOfMemoryError");
-            System.out.println(node.output());
         }
     }
 
-    private NodeProcess start(Path data, Path output, String name) throws IOException {
+    /** The middle one of five, as one start may be lucky. */
+    private void startEmpty(Path directory, Path output) throws IOException {
+        List<Usage> starts = new ArrayList<>();
+        for (int i = 0; i < STARTS; i++) {
+            try (NodeProcess node = NodeProcess.start(output, directory.resolve("empty" + i), "")) {
+                starts.add(Usage.of(node.process().toHandle()));
+            }
+        }
+        Files.delete(output);
+        starts.sort(Comparator.comparing(Usage::cpu));
+        Usage middle = starts.get(STARTS / 2);
+        figures.note("start.cpu.millis", (double) middle.cpu().toMillis());
+        System.out.println(Profile.ofStart("a start with an empty directory", middle));
+    }
+
+    private NodeProcess restart(Path data, Path output) throws IOException {
         long begin = System.nanoTime();
         NodeProcess node = NodeProcess.start(output, data, "");
         long millis = millisSince(begin);
-        long cpu = node.process().info().totalCpuDuration().orElseThrow().toMillis();
-        figures.note(name + ".millis", (double) millis);
-        figures.note(name + ".cpu.millis", (double) cpu);
-        System.out.printf("ready after %d ms, %d ms of CPU%n", millis, cpu);
+        figures.note("restart.millis", (double) millis);
+        System.out.println(Profile.ofStart(
+                "ready after " + millis + " ms, with a backlog",
+                Usage.of(node.process().toHandle())));
         return node;
     }
 
@@ -153,6 +172,7 @@ class BacklogFigures {
         System.out.printf(
                 "drained after %d ms: branches %,d, deliveries %,d, left %d%n",
                 millisSince(begin), delivered.size(), deliveries.get(), node.measured(UNFINISHED));
+        figures.note("drain.twice", (double) (deliveries.get() - delivered.size()));
         assertThat(node.measured(UNFINISHED)).as("left").isZero();
         assertThat(deliveries.get()).as("deliveries, one for each branch").isEqualTo(delivered.size());
     }

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.process;
 import dev.concordat.coordinator.rest.SmallParticipant;
 import dev.concordat.testing.Figures;
 import dev.concordat.testing.Profile;
+import dev.concordat.testing.WarmUp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,10 @@ class CommitFigures {
 
     private static final int LAST = 5;
     private static final int PAIRS = 9;
+
+    /** They go before all else where the system lets them. A node remembers millions of transactions when they are done. */
+    private static final List<String> BOTH_COMPILERS = List.of(
+            "-XX:TieredStopAtLevel=4", "-Xmx1g", "-XX:ThreadPriorityPolicy=1", "-XX:CompilerThreadPriority=-15");
 
     private final Figures figures = new Figures(Path.of("target", "figures.properties"));
 
@@ -57,18 +63,20 @@ class CommitFigures {
         }
     }
 
-    /** The JVM's second compiler needs minutes of full load, {@code -Dfigures.warm} seconds here, and halves what a commit takes. */
+    /** The JVM's second compiler needs minutes of full load, {@code -Dfigures.warm} seconds at most, and halves what a commit takes. */
     @Test
     @EnabledIfSystemProperty(named = "figures.warm", matches = "\\d+")
     void whatACommitTakesOfANodeThatHasRunForMinutes(@TempDir Path directory) throws IOException, InterruptedException {
-        // It remembers two million transactions after that.
-        String both = "export _JAVA_OPTIONS='-XX:TieredStopAtLevel=4 -Xmx1g';";
+        String both = "export _JAVA_OPTIONS='" + String.join(" ", BOTH_COMPILERS) + "';";
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), both)) {
             register(bank, node);
             CommitLoad load = new CommitLoad(List.of(node.process().toHandle()));
+            warmUp("one node", List.of(node.process().toHandle()), () -> load.together(
+                            "warming up", 4, 16, List.of(node.port()))
+                    .rate());
             List<CommitLoad.Result> results = new ArrayList<>();
-            for (int second = 0; second <= Integer.getInteger("figures.warm"); second += CommitLoad.SECONDS) {
+            for (int slice = 0; slice < LAST; slice++) {
                 results.add(load.together("both compilers", 4, 16, List.of(node.port())));
             }
             figures.note("node.rate", lately(results).rate());
@@ -81,6 +89,10 @@ class CommitFigures {
         }
     }
 
+    private static void warmUp(String what, List<ProcessHandle> nodes, WarmUp.Slice slice) throws InterruptedException {
+        System.out.println(WarmUp.of(what, nodes, Duration.ofSeconds(Integer.getInteger("figures.warm")), slice));
+    }
+
     /** The one in the middle of the last ones, by its rate. */
     private static CommitLoad.Result lately(List<CommitLoad.Result> results) {
         List<CommitLoad.Result> last = results.subList(Math.max(0, results.size() - LAST), results.size());
@@ -90,27 +102,23 @@ class CommitFigures {
                 .get(last.size() / 2);
     }
 
-    /** Three of them share the processors with their compilers, so that they get twice as long, and the compilers go first. */
     @Test
     @EnabledIfSystemProperty(named = "figures.warm", matches = "\\d+")
     void whatACommitTakesOfThreeThatHaveRunForMinutes(@TempDir Path directory)
             throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
-                ThreeNodes nodes = new ThreeNodes(
-                        directory,
-                        "-XX:TieredStopAtLevel=4",
-                        "-Xmx1g",
-                        "-XX:ThreadPriorityPolicy=1",
-                        "-XX:CompilerThreadPriority=-15")) {
+                ThreeNodes nodes = new ThreeNodes(directory, BOTH_COMPILERS.toArray(String[]::new))) {
             for (int node = 0; node < 3; node++) {
                 nodes.start(node, null);
             }
             nodes.awaitReady(Duration.ofMinutes(2));
             CommitLoad load = new CommitLoad(nodes.processes(), bank);
             List<Integer> ports = nodes.ports();
-            for (int second = 0; second < 2 * Integer.getInteger("figures.warm"); second += CommitLoad.SECONDS) {
-                load.together("warming up", 6, 11, ports);
-            }
+            warmUp("three nodes, at any", nodes.processes(), () -> load.together("warming up", 6, 11, ports)
+                    .rate());
+            List<Integer> leader = nodes.leaderAlone();
+            warmUp("three nodes, at the leader", nodes.processes(), () -> load.together("warming up", 6, 11, leader)
+                    .rate());
             List<Double> rates = new ArrayList<>();
             List<Double> shares = new ArrayList<>();
             for (int pair = 0; pair < PAIRS; pair++) {
@@ -156,7 +164,8 @@ class CommitFigures {
             CommitLoad load = new CommitLoad(nodes.processes(), bank);
             List<Double> rates = new ArrayList<>();
             for (int round = 0; round < Integer.getInteger("figures.rounds"); round++) {
-                rates.add(load.inEachWay(nodes).rate());
+                rates.add(Objects.requireNonNull(load.inEachWay(nodes, true).get(CommitLoad.AS_THE_STARTER))
+                        .rate());
             }
             figures.note("cluster.unpacked.rate", CommitLoad.medianOfLast(LAST, rates));
         }

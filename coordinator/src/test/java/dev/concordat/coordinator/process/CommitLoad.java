@@ -7,7 +7,9 @@ import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -23,7 +25,10 @@ final class CommitLoad {
 
     static final int SECONDS = Integer.getInteger("figures.slice", 8);
 
-    private static final String JSON = "application/json";
+    /** The name of one way. */
+    static final String AS_THE_STARTER = "66 in groups at the leader";
+
+    static final String JSON = "application/json";
 
     /** What is not exactly that goes by Spring MVC. */
     private static final String SLOW_JSON = "application/json;charset=utf-8";
@@ -64,29 +69,39 @@ final class CommitLoad {
 
     /** One commit in each request; callers are shared among those ports. */
     Result alone(String way, int callers, List<Integer> ports) throws InterruptedException {
-        return run(way, callers, 1, ports, connection -> isAnswered(connection, JSON));
+        return run(way, callers, 1, ports, connection -> isAnswered(connection, JSON, branches));
     }
 
     Result bySpringMvc(String way, int callers, List<Integer> ports) throws InterruptedException {
-        return run(way, callers, 1, ports, connection -> isAnswered(connection, SLOW_JSON));
+        return run(way, callers, 1, ports, connection -> isAnswered(connection, SLOW_JSON, branches));
     }
 
     /** So many commits in each request. */
     Result together(String way, int callers, int each, List<Integer> ports) throws InterruptedException {
-        return run(way, callers, each, ports, connection -> areAnswered(connection, each));
+        return run(way, callers, each, ports, connection -> areAnswered(connection, each, branches));
     }
 
-    /** Every way of calling a cluster, once. The result is that of the starter's: in groups, at the leader. */
-    Result inEachWay(ThreeNodes cluster) throws IOException, InterruptedException {
+    /**
+     * Every way of calling a cluster, once, by their names.
+     *
+     * @param inGroups whether the build knows groups
+     */
+    Map<String, Result> inEachWay(ThreeNodes cluster, boolean inGroups) throws IOException, InterruptedException {
         List<Integer> leader = cluster.leaderAlone();
         List<Integer> all = cluster.ports();
-        alone("the leader", 64, leader);
-        alone("the leader", 1, leader);
-        Result usual = together("leader, groups", 6, 11, leader);
-        alone("any node", 64, all);
-        alone("a follower", 1, List.of(all.get((cluster.leader() + 1) % all.size())));
-        together("any, groups", 6, 11, all);
-        return usual;
+        List<Integer> follower = List.of(all.get((cluster.leader() + 1) % all.size()));
+        Map<String, Result> results = new LinkedHashMap<>();
+        results.put("64 at the leader", alone("the leader", 64, leader));
+        results.put("one at the leader", alone("the leader", 1, leader));
+        if (inGroups) {
+            results.put(AS_THE_STARTER, together("leader, groups", 6, 11, leader));
+        }
+        results.put("64 at any node", alone("any node", 64, all));
+        results.put("one at a follower", alone("a follower", 1, follower));
+        if (inGroups) {
+            results.put("66 in groups at any node", together("any, groups", 6, 11, all));
+        }
+        return results;
     }
 
     /** One call, and whether it has come to something. */
@@ -94,13 +109,14 @@ final class CommitLoad {
         boolean by(KeptConnection connection) throws IOException;
     }
 
-    private boolean isAnswered(KeptConnection connection, String type) throws IOException {
+    /** @param branches the end of its body */
+    static boolean isAnswered(KeptConnection connection, String type, String branches) throws IOException {
         String path = "/v1/transactions/" + newId() + "/commit";
         return connection.post(path, type, "{\"await\":\"decision\"," + branches) == 200;
     }
 
     /** Of commits that go together each has an answer of its own. */
-    private boolean areAnswered(KeptConnection connection, int commits) throws IOException {
+    static boolean areAnswered(KeptConnection connection, int commits, String branches) throws IOException {
         String body = IntStream.range(0, commits)
                 .mapToObj(i -> "{\"transaction\":\"" + newId() + "\"," + branches)
                 .collect(Collectors.joining(",", "{\"commits\":[", "]}"));

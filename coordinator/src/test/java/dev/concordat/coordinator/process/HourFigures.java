@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.rest.SmallParticipant;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.testing.Figures;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,6 +59,7 @@ class HourFigures {
                     .isEqualTo((long) calls / LOOKS * LOOKS * TOGETHER));
             assertThat(node.process().isAlive()).isTrue();
             assertThat(node.output()).doesNotContain("OutOfMemoryError", "memory is short");
+            new Figures(Path.of("target", "figures.properties")).note("hour.rate", Integer.getInteger("figures.hour"));
         }
     }
 

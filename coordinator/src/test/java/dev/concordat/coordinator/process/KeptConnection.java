@@ -19,6 +19,7 @@ public final class KeptConnection implements AutoCloseable {
     private @Nullable Socket socket;
     private @Nullable InputStream in;
     private int opened;
+    private int status;
     private int retryAfter = 1;
     private final StringBuilder body = new StringBuilder();
 
@@ -54,6 +55,11 @@ public final class KeptConnection implements AutoCloseable {
     }
 
     /** Of the last answer. */
+    int status() {
+        return status;
+    }
+
+    /** Of the last answer. */
     String body() {
         return body.toString();
     }
@@ -78,7 +84,7 @@ public final class KeptConnection implements AutoCloseable {
     }
 
     private int answer() throws IOException {
-        int status = Integer.parseInt(line().split(" ", -1)[1]);
+        status = Integer.parseInt(line().split(" ", -1)[1]);
         int length = 0;
         boolean closes = false;
         boolean inChunks = false;

@@ -15,6 +15,8 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.testing.Figures;
 import dev.concordat.testing.Ports;
+import dev.concordat.testing.Profile;
+import dev.concordat.testing.Usage;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -104,9 +106,11 @@ class MillionFigures {
         try (NodeProcess full = start(many, "")) {
             long millis = NANOSECONDS.toMillis(System.nanoTime() - begin);
             figures.note("restart.million.millis", (double) millis);
-            System.out.printf("ready after %d ms%n", millis);
-            await().atMost(Duration.ofMinutes(1)).until(() -> full.output().contains("Delivery starts"));
-            System.out.printf("delivers after %d ms%n", NANOSECONDS.toMillis(System.nanoTime() - begin));
+            System.out.println(Profile.ofStart(
+                    "ready after " + millis + " ms, with a million",
+                    Usage.of(full.process().toHandle())));
+            figures.note("million.delivery.millis", (double) untilAnotherIsCarriedOut(full));
+            awaitIdle(full);
             try (NodeProcess empty = start(few, "")) {
                 compare(empty, full);
             }
@@ -123,9 +127,35 @@ class MillionFigures {
     void aNodeWithOneProcessorWritesTheirSnapshot(@TempDir Path directory) throws IOException {
         Path many = FilledLog.of(directory, Integer.getInteger("figures.million"), "bank", Ports.free());
         try (NodeProcess node = start(many, "-XX:ActiveProcessorCount=1")) {
-            await().atMost(Duration.ofMinutes(1)).until(() -> node.output().contains("Delivery starts"));
+            awaitIdle(node);
             stallOfASnapshot("a node with one processor", node);
         }
+    }
+
+    /** Of a participant that is there; milliseconds. */
+    private static long untilAnotherIsCarriedOut(NodeProcess node) throws IOException {
+        try (SmallParticipant other = new SmallParticipant("done", "")) {
+            String path = "/v1/transactions/" + NodeProcess.identifier() + "/commit";
+            String body = """
+                    {"branches":[{"branch":"1","participant":"other","vote":"prepared","callback":"%s"}]}""".formatted(other.url());
+            long begin = System.nanoTime();
+            await().pollDelay(Duration.ZERO)
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> node.post(path, body).body().contains("\"status\":\"committed\""));
+            long millis = NANOSECONDS.toMillis(System.nanoTime() - begin);
+            System.out.printf("another one is carried out %d ms later%n", millis);
+            return millis;
+        }
+    }
+
+    /** A leader goes through all that it has to deliver, once: that is not what a commit takes. */
+    private static void awaitIdle(NodeProcess node) {
+        ProcessHandle process = node.process().toHandle();
+        await().atMost(Duration.ofMinutes(3)).until(() -> {
+            Usage before = Usage.of(process);
+            pause(1_000);
+            return Usage.of(process).since(before).cpu().toMillis() < 200;
+        });
     }
 
     /** With all of its heap at once: the serial collector lets it grow by full collections, of a second each. */
@@ -229,7 +259,7 @@ class MillionFigures {
 
     private static void pause(long millis) {
         try {
-            // The time in which the longest stall is looked for.
+            // The time in which something is measured.
             Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

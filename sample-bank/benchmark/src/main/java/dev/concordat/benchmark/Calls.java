@@ -28,13 +28,18 @@ final class Calls implements Subject {
     private final GlobalTransactionTemplate globally;
     private final RestClient rest;
 
-    /** Both are shared with others, and closed by who made them. */
-    Calls(Services services, Coordinators coordinators, boolean atomic) {
+    /**
+     * Both are shared with others, and closed by who made them.
+     *
+     * @param properties of the caller, as {@code name=value}
+     */
+    Calls(Services services, Coordinators coordinators, boolean atomic, String... properties) {
         this.services = services;
         this.coordinators = coordinators;
         this.atomic = atomic;
         this.context = new SpringApplicationBuilder(Caller.class)
                 .web(WebApplicationType.NONE)
+                .properties(properties)
                 .run(
                         "--spring.main.banner-mode=off",
                         "--spring.application.name=caller",

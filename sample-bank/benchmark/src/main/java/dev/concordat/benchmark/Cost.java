@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 public final class Cost {
 
     private static final int MOST_CONNECTIONS = 600;
+    private static final String NO_WAIT = "concordat.await-completion=0s";
     private static final PrintStream OUT = System.out;
     private static final Duration LONGEST_DELIVERY = Duration.ofMinutes(1);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
@@ -44,9 +45,16 @@ public final class Cost {
         Settings settings = Settings.ofSystem();
         Files.createDirectories(settings.target());
         try (LocalPostgres postgres = roomy()) {
-            Cost cost = new Cost(settings, postgres);
-            cost.inOneProcess();
-            cost.byCalls();
+            new Cost(settings, postgres).compareAll();
+        }
+    }
+
+    /** With the same coordinators, which take longest of all to get warm. */
+    private void compareAll() throws Exception {
+        try (Coordinators one = coordinators(1);
+                Coordinators three = coordinators(3)) {
+            inOneProcess(one, three);
+            byCalls(one, three);
         }
     }
 
@@ -63,29 +71,25 @@ public final class Cost {
         return postgres;
     }
 
-    private void inOneProcess() throws Exception {
+    private void inOneProcess(Coordinators one, Coordinators three) throws Exception {
         Path stores = Files.createDirectories(settings.target().resolve("stores"));
-        try (Coordinators one = coordinators(1);
-                Coordinators three = coordinators(3)) {
-            Map<String, Supplier<Subject>> subjects = new LinkedHashMap<>();
-            subjects.put("two-phase commit by hand", () -> new BareTwoPhase(first, second, stores.resolve("bare.log")));
-            subjects.put("two commits, not atomic", () -> new TwoCommits(first, second));
-            subjects.put("Narayana", () -> new Narayana(first, second, stores.resolve("narayana")));
-            subjects.put("Atomikos", () -> new Atomikos(first, second, stores));
-            subjects.put("Concordat, one coordinator", () -> new Concordat(first, second, one));
-            subjects.put("Concordat, three coordinators", () -> new Concordat(first, second, three));
-            compare("In one process", "in-one-process", subjects, List.of("Narayana", "Concordat, three coordinators"));
-        }
+        Map<String, Supplier<Subject>> subjects = new LinkedHashMap<>();
+        subjects.put("two-phase commit by hand", () -> new BareTwoPhase(first, second, stores.resolve("bare.log")));
+        subjects.put("two commits, not atomic", () -> new TwoCommits(first, second));
+        subjects.put("Narayana", () -> new Narayana(first, second, stores.resolve("narayana")));
+        subjects.put("Atomikos", () -> new Atomikos(first, second, stores));
+        subjects.put("Concordat, one coordinator", () -> new Concordat(first, second, one));
+        subjects.put("Concordat, three coordinators", () -> new Concordat(first, second, three));
+        compare("In one process", "in-one-process", subjects, List.of("Narayana", "Concordat, three coordinators"));
     }
 
-    private void byCalls() throws Exception {
-        try (Coordinators one = coordinators(1);
-                Coordinators three = coordinators(3);
-                Services ofOne = new Services(first, second, one.urls(), settings.target());
+    private void byCalls(Coordinators one, Coordinators three) throws Exception {
+        try (Services ofOne = new Services(first, second, one.urls(), settings.target());
                 Services ofThree = new Services(first, second, three.urls(), settings.target())) {
             Map<String, Supplier<Subject>> subjects = new LinkedHashMap<>();
             subjects.put("not atomic", () -> new Calls(ofOne, one, false));
             subjects.put("one coordinator", () -> new Calls(ofOne, one, true));
+            subjects.put("one coordinator, until the decision", () -> new Calls(ofOne, one, true, NO_WAIT));
             subjects.put("three coordinators", () -> new Calls(ofThree, three, true));
             compare("Two services", "two-services", subjects, List.of("not atomic", "one coordinator"));
         }
@@ -111,8 +115,6 @@ public final class Cost {
             List<Integer> descending = settings.callers().reversed();
             for (int callers : descending) {
                 comparison.warmUp(subjects, callers);
-            }
-            for (int callers : descending) {
                 Table table = new Table(title, callers, comparison.run(subjects, callers));
                 tables.addFirst(table);
                 table.note(figures);

@@ -51,43 +51,47 @@ public final class Goals {
         services();
         nodes();
         memory();
-        crowd("1,500 callers", "PATIENT");
+        crowd("1,500 callers who stay away when they are told to", "PATIENT");
+        crowd("1,500 who send ten times what the node can take, in groups", "TENFOLD");
         crowd("64 beside 1,436 who come back at once, whatever they are told", "IMPATIENT");
+        noted("and p99 of those 64", of("IMPATIENT.crowd.patient.p99") / of("IMPATIENT.before.p99"), "times");
+        noted(
+                "the machine: transfers a second of two-phase commit by hand, 64 callers",
+                of("In-one-process.two-phase-commit-by-hand.64.rate"),
+                "");
         return "Throughput, latency and processor time of transfers and commits: warm, with both compilers, unless a row says otherwise.\n"
                 + "Starts, memory and crowds: with the first compiler alone, as unpack lays a node out.\n\n"
                 + "| | goal | now | |\n|---|---|---|---|\n" + String.join("\n", rows) + "\n";
     }
 
-    /** Beside 64 callers, just before and just after it. */
-    private void crowd(String who, String manners) {
-        String before = manners + ".before";
-        String meanwhile = manners + ".crowd";
+    /** Beside 64 commits at once, just before and just after it. */
+    private void crowd(String who, String kind) {
+        String before = kind + ".before";
+        String meanwhile = kind + ".crowd";
         atMost(
                 who + ": p99 of all who are admitted, in that of 64",
                 5,
-                of(meanwhile + ".admitted.p99") / of(before + ".p99"),
+                of(meanwhile + ".p99") / of(before + ".p99"),
                 "times");
-        noted("and of those who stay away when told", of(meanwhile + ".p99") / of(before + ".p99"), "times");
-        noted("and their part of the commits", of(meanwhile + ".patient.rate") / of(meanwhile + ".rate"), "");
         noted(
-                "and calls refused for each that is served",
-                of(meanwhile + ".refused.rate") / of(meanwhile + ".rate"),
+                "and what arrives, in what was served before",
+                of(meanwhile + ".offered.rate") / of(before + ".rate"),
+                "times");
+        noted(
+                "and what is served, beside before and after",
+                2 * of(meanwhile + ".rate") / (of(before + ".rate") + of(kind + ".later.rate")),
                 "");
         atMost("and failures other than 503 overloaded", 0, of(meanwhile + ".failed"), "");
         atLeast(
                 "and commits a second of 64 in the five seconds after, beside before",
                 0.9,
-                of(manners + ".after.rate") / of(before + ".rate"),
+                of(kind + ".after.rate") / of(before + ".rate"),
                 "");
         atMost(
                 "and memory of that node's process, in that before",
                 1.2,
                 of(meanwhile + ".resident") / of(before + ".resident"),
                 "times");
-        noted(
-                "and commits a second of all, beside 64 before and after",
-                2 * of(meanwhile + ".rate") / (of(before + ".rate") + of(manners + ".later.rate")),
-                "");
     }
 
     private void services() {
@@ -98,6 +102,10 @@ public final class Goals {
                 "two services, one caller: p50 more than without (2 ms, or twice)",
                 Math.max(2, without(1, "p50")),
                 with(1, "p50") - without(1, "p50"),
+                "ms");
+        noted(
+                "the same for a caller who returns at the decision",
+                of("Two-services.one-coordinator,-until-the-decision.1.p50") - without(1, "p50"),
                 "ms");
         atMost(
                 "two services, 64 callers: processor time of services and coordinator, in that without",
@@ -125,6 +133,7 @@ public final class Goals {
         atMost("start to ready: processor time", 5, of("start.cpu.millis") / MILLIS, "s");
         atMost("kill -9 with 100,000 undelivered transactions: ready", 10, of("restart.millis") / MILLIS, "s");
         atMost("kill -9 with a million of them: ready", 20, of("restart.million.millis") / MILLIS, "s");
+        noted("and from then until a new commit is carried out", of("million.delivery.millis") / MILLIS, "s");
     }
 
     private void memory() {
@@ -133,6 +142,8 @@ public final class Goals {
         atMost("a million of them: -Xmx of a node that takes more", 1_536, of("million.heap.mebibytes"), "MiB");
         atMost("a commit beside them, in one beside 1,000", 1.2, of("million.cost"), "times");
         noted("longest stall of commits while their snapshot is written", of("million.stall.millis"), "ms");
+        noted("commits a second of which a heap of 256 MiB has held an hour", of("hour.rate"), "");
+        atMost("branches that are told twice in a drain", 0, of("drain.twice"), "");
     }
 
     private double inOneProcess(String subject) {

@@ -36,11 +36,17 @@ final class Meter {
         }
     }
 
+    /** Those that work for it, this one too, by what they are called in tables. */
+    static Map<String, ProcessHandle> jvms(Subject subject) {
+        Map<String, ProcessHandle> jvms = new TreeMap<>(subject.processes());
+        jvms.put(CALLER, ProcessHandle.current());
+        return jvms;
+    }
+
     Reading read(Subject subject) {
         Map<String, Duration> cpu = new TreeMap<>();
-        cpu.put(CALLER, time(List.of(ProcessHandle.current())));
         cpu.put(DATABASE, time(postgres.processes()));
-        subject.processes().forEach((who, process) -> cpu.put(who, time(List.of(process))));
+        jvms(subject).forEach((who, process) -> cpu.put(who, time(List.of(process))));
         return new Reading(cpu, flushes());
     }
 

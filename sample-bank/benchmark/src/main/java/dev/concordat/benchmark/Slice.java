@@ -1,8 +1,11 @@
 package dev.concordat.benchmark;
 
+import dev.concordat.testing.Usage;
+import dev.concordat.testing.WarmUp;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,15 +22,25 @@ import java.util.stream.LongStream;
  * @param median of their time, in milliseconds
  * @param slow the time that one of a hundred takes at least, in milliseconds
  * @param cpu milliseconds of processor time for one transfer, by whose it is
+ * @param compiling the compilers' part of the processor time of its JVMs
  * @param flushes of PostgreSQL's log for one transfer
  * @param failed transfers that threw
  */
-record Slice(double perSecond, double median, double slow, Map<String, Double> cpu, double flushes, long failed) {
+record Slice(
+        double perSecond,
+        double median,
+        double slow,
+        Map<String, Double> cpu,
+        double compiling,
+        double flushes,
+        long failed) {
 
     private static final double MILLION = 1e6;
 
     /** Has so many callers transfer money for so long. */
     static Slice of(Subject subject, int callers, Duration length, Meter meter) throws InterruptedException {
+        Collection<ProcessHandle> jvms = Meter.jvms(subject).values();
+        List<Usage> used = WarmUp.usages(jvms);
         Meter.Reading before = meter.read(subject);
         long start = System.nanoTime();
         long end = start + length.toNanos();
@@ -39,6 +52,7 @@ record Slice(double perSecond, double median, double slow, Map<String, Double> c
         }
         double seconds = (System.nanoTime() - start) / (MILLION * 1_000);
         Meter.Reading spent = meter.read(subject).since(before);
+        double compiling = WarmUp.compiling(used, WarmUp.usages(jvms));
         long[] times = running.stream()
                 .flatMapToLong(caller -> Arrays.stream(done(caller).times()))
                 .sorted()
@@ -47,7 +61,14 @@ record Slice(double perSecond, double median, double slow, Map<String, Double> c
         double count = Math.max(1, times.length);
         Map<String, Double> cpu = new TreeMap<>();
         spent.cpu().forEach((who, time) -> cpu.put(who, time.toNanos() / MILLION / count));
-        return new Slice(times.length / seconds, at(times, 0.5), at(times, 0.99), cpu, spent.flushes() / count, failed);
+        return new Slice(
+                times.length / seconds,
+                at(times, 0.5),
+                at(times, 0.99),
+                cpu,
+                compiling,
+                spent.flushes() / count,
+                failed);
     }
 
     private static Caller done(Future<Caller> caller) {

@@ -40,12 +40,12 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
     String markdown() {
         StringBuilder text = new StringBuilder("### " + title + ", " + callers + (callers == 1 ? " caller" : " callers")
                 + "\n\n"
-                + "| | transfers/s | share | p50 ms | p99 ms | CPU ms for one: all | of these | flushes of PostgreSQL"
-                + " | failed |\n"
-                + "|---|---|---|---|---|---|---|---|---|\n");
+                + "| | transfers/s | share | p50 ms | p99 ms | CPU ms for one: all | of these | compilers, of the JVMs'"
+                + " | flushes of PostgreSQL | failed |\n"
+                + "|---|---|---|---|---|---|---|---|---|---|\n");
         slices.forEach((subject, own) -> text.append(String.format(
                 Locale.ROOT,
-                "| %s | %.0f | %.2f | %.1f | %.1f | %.2f | %s | %.2f | %d |%n",
+                "| %s | %.0f | %.2f | %.1f | %.1f | %.2f | %s | %.0f %% | %.2f | %d |%n",
                 subject,
                 perSecond(subject),
                 share(subject),
@@ -53,6 +53,7 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
                 median(own, Slice::slow),
                 median(own, Table::cpu),
                 parts(own),
+                100 * median(own, Slice::compiling),
                 median(own, Slice::flushes),
                 own.stream().mapToLong(Slice::failed).sum())));
         return text.append('\n').toString();
@@ -62,6 +63,7 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
     void note(Figures figures) {
         slices.forEach((subject, own) -> {
             String name = title + "." + subject + "." + callers + ".";
+            figures.note(name.replace(' ', '-') + "rate", perSecond(subject));
             figures.note(name.replace(' ', '-') + "share", share(subject));
             figures.note(name.replace(' ', '-') + "p50", median(own, Slice::median));
             figures.note(name.replace(' ', '-') + "cpu", median(own, Table::ofServices));

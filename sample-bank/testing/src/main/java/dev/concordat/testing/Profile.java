@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -33,10 +34,10 @@ public final class Profile {
     }
 
     /** Of one JVM, for all operations; times in microseconds. */
-    private record Column(double all, long waits, Map<Layer, Double> layers) {
+    private record Column(Usage used, Map<Layer, Double> layers) {
 
         double notSampled() {
-            return all
+            return micros(used.cpu().minus(used.compiling()).minus(used.collecting()))
                     - layers.values().stream().mapToDouble(Double::doubleValue).sum();
         }
     }
@@ -54,20 +55,43 @@ public final class Profile {
             recordings.add(FlightRecording.start(jvm, SETTINGS));
         }
         load.run();
-        List<Usage> before = jvms.values().stream().map(Usage::of).toList();
+        List<Usage> before = WarmUp.usages(jvms.values());
         Instant from = Instant.now();
         double operations = load.run();
         Instant to = Instant.now();
-        List<Usage> after = jvms.values().stream().map(Usage::of).toList();
+        List<Usage> after = WarmUp.usages(jvms.values());
         List<Column> columns = new ArrayList<>();
         for (int i = 0; i < jvms.size(); i++) {
             columns.add(new Column(
-                    micros(after.get(i).cpu().minus(before.get(i).cpu())),
-                    after.get(i).waitsSince(before.get(i)),
-                    layers(recordings.get(i).stop(), from, to)));
+                    after.get(i).since(before.get(i)), layers(recordings.get(i).stop(), from, to)));
         }
         return "### Profile: " + title + "\n\n| us for one | " + String.join(" | ", jvms.keySet()) + " |\n|---|"
                 + "---|".repeat(jvms.size()) + "\n" + rows(columns, operations);
+    }
+
+    /**
+     * Where a node's processor time has gone since it began, by its threads: with a flight recorder from the start Java would do without
+     * its ahead-of-time cache.
+     *
+     * @return a table in Markdown
+     */
+    public static String ofStart(String title, Usage used) {
+        Map<String, Duration> rows = new LinkedHashMap<>();
+        rows.put("main thread: Spring, Tomcat, opening the log", used.cpuOf(name -> name.equals("java")));
+        // Their names begin with that of the node, and Linux cuts off the rest.
+        rows.put("threads of Ratis: reading and applying the log", used.cpuOf(name -> name.matches("n\\d+[-@].*")));
+        rows.put("compilers", used.compiling());
+        rows.put("collector", used.collecting());
+        rows.put("others, and those that have ended", rows.values().stream().reduce(used.cpu(), Duration::minus));
+        rows.put("**all**", used.cpu());
+        return rows.entrySet().stream()
+                .map(row -> String.format(
+                        Locale.ROOT,
+                        "| %s | %,d |%n",
+                        row.getKey(),
+                        row.getValue().toMillis()))
+                .collect(Collectors.joining(
+                        "", "### Profile: " + title + "\n\n| | ms of processor time |\n|---|---|\n", ""));
     }
 
     private static Map<Layer, Double> layers(List<RecordedEvent> events, Instant from, Instant to) {
@@ -95,9 +119,14 @@ public final class Profile {
             }
         }
         return rows
-                + row("not sampled: parking, collector, compilers", columns, column -> column.notSampled() / operations)
-                + row("**all**", columns, column -> column.all() / operations)
-                + row("times that a lasting thread waits", columns, column -> column.waits() / operations);
+                + row("compilers", columns, column -> micros(column.used().compiling()) / operations)
+                + row("collector", columns, column -> micros(column.used().collecting()) / operations)
+                + row("not sampled: parking, the recorder", columns, column -> column.notSampled() / operations)
+                + row("**all**", columns, column -> micros(column.used().cpu()) / operations)
+                + row(
+                        "times that a lasting thread waits",
+                        columns,
+                        column -> column.used().waits() / operations);
     }
 
     private static String row(String title, List<Column> columns, ToDoubleFunction<Column> figure) {

@@ -7,38 +7,92 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 
-/**
- * What a process has used since it began, as the system counts it.
- *
- * @param waits how often each of its threads has given up its processor; known on Linux only
- */
-record Usage(Duration cpu, Map<String, Long> waits) {
+/** What a JVM has used, as the system counts it. Of single threads only Linux tells: elsewhere they seem to have used nothing. */
+public final class Usage {
 
-    static Usage of(ProcessHandle process) {
-        Map<String, Long> waits = new HashMap<>();
-        File[] threads = new File("/proc/" + process.pid() + "/task").listFiles();
-        for (File thread : Objects.requireNonNullElse(threads, new File[0])) {
-            waits.put(thread.getName(), waitsOf(thread));
-        }
-        return new Usage(process.info().totalCpuDuration().orElseThrow(), waits);
+    /** Linux counts in hundredths of a second. */
+    private static final Duration TICK = Duration.ofMillis(10);
+
+    private static final int USER_TICKS = 11;
+    private static final int KERNEL_TICKS = 12;
+
+    private final Duration cpu;
+    private final Map<String, OfThread> threads;
+
+    /**
+     * @param name its first 15 characters
+     * @param waits how often it has given up its processor
+     */
+    record OfThread(String name, Duration cpu, long waits) {}
+
+    private Usage(Duration cpu, Map<String, OfThread> threads) {
+        this.cpu = cpu;
+        this.threads = threads;
     }
 
-    private static long waitsOf(File thread) {
+    /** Since the process began. */
+    public static Usage of(ProcessHandle process) {
+        Map<String, OfThread> threads = new HashMap<>();
+        File[] all = new File("/proc/" + process.pid() + "/task").listFiles();
+        for (File thread : Objects.requireNonNullElse(all, new File[0])) {
+            threads.put(thread.getName(), read(thread));
+        }
+        return new Usage(process.info().totalCpuDuration().orElse(Duration.ZERO), threads);
+    }
+
+    private static OfThread read(File thread) {
         try {
-            return Files.readAllLines(thread.toPath().resolve("status")).stream()
+            String stat = Files.readString(thread.toPath().resolve("stat"));
+            int nameEnds = stat.lastIndexOf(')');
+            String[] fields = stat.substring(nameEnds + 2).split(" ", -1);
+            long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[KERNEL_TICKS]);
+            long waits = Files.readAllLines(thread.toPath().resolve("status")).stream()
                     .filter(line -> line.startsWith("voluntary_ctxt_switches"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                     .sum();
+            return new OfThread(stat.substring(stat.indexOf('(') + 1, nameEnds), TICK.multipliedBy(ticks), waits);
         } catch (IOException hasEnded) {
-            return 0;
+            return new OfThread("", Duration.ZERO, 0);
         }
     }
 
-    /** Without those of threads that have ended meanwhile. */
-    long waitsSince(Usage before) {
-        return waits.entrySet().stream()
-                .mapToLong(thread -> Math.max(0, thread.getValue() - before.waits.getOrDefault(thread.getKey(), 0L)))
-                .sum();
+    /** What has come to an earlier one of the same process. Threads that have ended meanwhile are in {@link #cpu} only. */
+    public Usage since(Usage before) {
+        Map<String, OfThread> added = new HashMap<>();
+        threads.forEach((id, now) -> {
+            OfThread then = before.threads.getOrDefault(id, new OfThread(now.name(), Duration.ZERO, 0));
+            if (now.waits() >= then.waits()) {
+                added.put(id, new OfThread(now.name(), now.cpu().minus(then.cpu()), now.waits() - then.waits()));
+            }
+        });
+        return new Usage(cpu.minus(before.cpu), added);
+    }
+
+    /** Processor time of all threads. */
+    public Duration cpu() {
+        return cpu;
+    }
+
+    /** The part of it in which code was compiled. */
+    public Duration compiling() {
+        return cpuOf(name -> name.contains("CompilerThre"));
+    }
+
+    /** The part in which garbage was collected, by the serial collector or by G1. */
+    Duration collecting() {
+        return cpuOf(name -> name.equals("VM Thread") || name.startsWith("GC Thread") || name.startsWith("G1 "));
+    }
+
+    Duration cpuOf(Predicate<String> name) {
+        return threads.values().stream()
+                .filter(thread -> name.test(thread.name()))
+                .map(OfThread::cpu)
+                .reduce(Duration.ZERO, Duration::plus);
+    }
+
+    long waits() {
+        return threads.values().stream().mapToLong(OfThread::waits).sum();
     }
 }

@@ -1,0 +1,78 @@
+package dev.concordat.testing;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Load until JVMs have compiled what it runs. They do so for minutes, on the processors that are measured, and for the longer the slower
+ * the machine is. Throughput alone does not tell when that is over: on a machine that others use too it goes up and down by more.
+ */
+public final class WarmUp {
+
+    /** Of the processor time of warm JVMs their compilers take less. */
+    private static final double QUIET = 0.05;
+
+    /** Slices that differ by less say the same. */
+    private static final double AGREED = 0.1;
+
+    /** Quiet slices in a row: a single one may be a pause of the compilers. */
+    private static final int ENOUGH = 3;
+
+    private WarmUp() {}
+
+    /** Some seconds of load. */
+    @FunctionalInterface
+    public interface Slice {
+        /** Returns operations a second. */
+        double run() throws InterruptedException;
+    }
+
+    /**
+     * Runs slices until the compilers have been quiet for three, of which the last two agree within a tenth.
+     *
+     * @param longest after which it ends anyway
+     * @return how it ended, as a line for people
+     */
+    public static String of(String what, Collection<ProcessHandle> jvms, Duration longest, Slice slice)
+            throws InterruptedException {
+        long begin = System.nanoTime();
+        double rateBefore = 0;
+        for (int quiet = 0; ; ) {
+            List<Usage> before = usages(jvms);
+            double rate = slice.run();
+            double compiling = compiling(before, usages(jvms));
+            quiet = compiling < QUIET ? quiet + 1 : 0;
+            boolean isWarm = quiet >= ENOUGH && Math.abs(rate - rateBefore) <= AGREED * Math.max(rate, rateBefore);
+            Duration taken = Duration.ofNanos(System.nanoTime() - begin);
+            if (isWarm || taken.compareTo(longest) > 0) {
+                return String.format(
+                        Locale.ROOT,
+                        "%s: %s after %d s, compilers take %.0f %%",
+                        what,
+                        isWarm ? "warm" : "NOT WARM",
+                        taken.toSeconds(),
+                        100 * compiling);
+            }
+            rateBefore = rate;
+        }
+    }
+
+    /** Of each, in their order. */
+    public static List<Usage> usages(Collection<ProcessHandle> jvms) {
+        return jvms.stream().map(Usage::of).toList();
+    }
+
+    /** The compilers' part of what the same JVMs have used between two moments, from 0 to 1. */
+    public static double compiling(List<Usage> before, List<Usage> after) {
+        double compiling = 0;
+        double all = 0;
+        for (int i = 0; i < before.size(); i++) {
+            Usage used = after.get(i).since(before.get(i));
+            compiling += used.compiling().toNanos();
+            all += used.cpu().toNanos();
+        }
+        return all == 0 ? 0 : compiling / all;
+    }
+}
