@@ -4,12 +4,14 @@ import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
  * Counts the calls that this node works on, so that it works on few at once and each of them is done soon. Whoever gets in
  * waits for those before him, so their number bounds the time in the queue, on a fast machine and on a slow one; and with
- * the size of a body it bounds the bytes. A burst waits at the door for a moment: what is over soon refuses nobody.
+ * the size of a body it bounds the bytes. A burst waits at the door for a moment: what is over soon refuses nobody. Once it
+ * has refused somebody, it is no burst, and no more work waits there than is inside.
  * Thread-safe.
  */
 public final class Workload {
@@ -29,21 +31,33 @@ public final class Workload {
     /** A fifth of a second more is noticed by nobody who would have to ask again after one. */
     private static final Duration PATIENCE = Duration.ofMillis(250);
 
+    /** For so long after a refusal a node counts as overloaded: who was refused stays away for as long at least. */
+    static final Duration OVERLOADED_FOR = Duration.ofSeconds(1);
+
     private final Places places = new Places();
     private final Duration patience;
+    private final LongSupplier nanos;
     private final AtomicInteger atTheDoor = new AtomicInteger();
+    private final AtomicInteger placesWanted = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
 
     /** How many the call has that the thread works on; none while it waits. */
     private final ThreadLocal<Integer> ofThread = ThreadLocal.withInitial(() -> 1);
 
+    private volatile long overloadedUntil;
+
     public Workload() {
-        this(PATIENCE);
+        this(PATIENCE, System::nanoTime);
     }
 
-    /** @param patience how long a call waits at the door */
-    Workload(Duration patience) {
+    /**
+     * @param patience how long a call waits at the door
+     * @param nanos a monotonic clock
+     */
+    Workload(Duration patience, LongSupplier nanos) {
         this.patience = patience;
+        this.nanos = nanos;
+        this.overloadedUntil = nanos.getAsLong();
     }
 
     /** Those that are free, first come, first served; fewer than none when calls that waited go on. */
@@ -67,17 +81,25 @@ public final class Workload {
 
     /** The same for a call that is as much work as so many, {@link #MOST_OF_ONE} at most; {@link #leave(int)} must follow. */
     public boolean enter(int calls) {
+        int callsBefore = atTheDoor.getAndIncrement();
+        int placesBefore = placesWanted.getAndAdd(calls);
         try {
-            boolean entered = atTheDoor.incrementAndGet() <= MOST_AT_THE_DOOR
-                    && places.tryAcquire(calls, patience.toMillis(), TimeUnit.MILLISECONDS);
+            // Behind a door full of groups each would wait for all of its patience, and for as long as the overload
+            // lasts.
+            int before = nanos.getAsLong() - overloadedUntil < 0 ? placesBefore : callsBefore;
+            boolean entered =
+                    before < MOST_AT_THE_DOOR && places.tryAcquire(calls, patience.toMillis(), TimeUnit.MILLISECONDS);
             if (entered) {
                 ofThread.set(calls);
+            } else {
+                overloadedUntil = nanos.getAsLong() + OVERLOADED_FOR.toNanos();
             }
             return entered;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return false;
         } finally {
+            placesWanted.addAndGet(-calls);
             atTheDoor.decrementAndGet();
         }
     }

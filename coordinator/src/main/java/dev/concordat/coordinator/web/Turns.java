@@ -45,6 +45,9 @@ public final class Turns {
             begun = true;
         }
         next = Math.min(next - now + EACH, LONGEST) + now;
-        return Math.max(0, next - now);
+        // With no turns left, those who were refused together would come back together, time after time.
+        return next - now == LONGEST
+                ? ThreadLocalRandom.current().nextLong(LONGEST * 3 / 4, LONGEST + 1)
+                : Math.max(0, next - now);
     }
 }

@@ -3,16 +3,19 @@ package dev.concordat.coordinator.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
 class WorkloadTest {
 
-    private final Workload workload = new Workload(Duration.ZERO);
+    private final AtomicLong nanos = new AtomicLong();
+    private final Workload workload = new Workload(Duration.ZERO, nanos::get);
 
     private int enterAll() {
         int entered = 0;
@@ -85,7 +88,7 @@ class WorkloadTest {
     /** What is over within a moment refuses nobody. */
     @Test
     void aBurstWaitsAtTheDoor() {
-        Workload patient = new Workload(Duration.ofMinutes(1));
+        Workload patient = new Workload(Duration.ofMinutes(1), nanos::get);
         for (int i = 0; i < Workload.MOST_WORKED_ON; i++) {
             assertThat(patient.enter()).isTrue();
         }
@@ -100,7 +103,7 @@ class WorkloadTest {
     /** Each that waits has its buffers: 1,500 of them left a small heap no room for any work. */
     @Test
     void aCrowdAtTheDoorIsRefusedAtOnce() {
-        Workload patient = new Workload(Duration.ofMinutes(1));
+        Workload patient = new Workload(Duration.ofMinutes(1), nanos::get);
         for (int i = 0; i < Workload.MOST_WORKED_ON; i++) {
             assertThat(patient.enter()).isTrue();
         }
@@ -115,6 +118,39 @@ class WorkloadTest {
         patient.leave(Workload.MOST_AT_THE_DOOR);
 
         assertThat(crowd.stream().filter(CompletableFuture::join)).hasSize(Workload.MOST_AT_THE_DOOR);
+    }
+
+    /** Offered ten times its capacity in groups, a node let each that it served wait for a quarter of a second. */
+    @Test
+    void afterARefusalNoMoreWorkWaitsThanIsInside() {
+        Workload full = new Workload(Duration.ofMinutes(1), nanos::get);
+        assertThat(waitingOf(full, 1, Workload.MOST_AT_THE_DOOR + 1)).isEqualTo(Workload.MOST_AT_THE_DOOR);
+
+        assertThat(waitingOf(full, Workload.MOST_OF_ONE, 10)).isEqualTo(2);
+
+        nanos.addAndGet(Workload.OVERLOADED_FOR.toNanos());
+        assertThat(waitingOf(full, Workload.MOST_OF_ONE, 10)).as("a burst").isEqualTo(10);
+    }
+
+    /** How many of so many calls wait while all places are taken. They are served afterwards, and all is as before. */
+    private static int waitingOf(Workload workload, int placesOfEach, int count) {
+        assertThat(workload.enter(Workload.MOST_WORKED_ON)).isTrue();
+        List<Thread> callers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            Thread caller = Thread.startVirtualThread(() -> {
+                if (workload.enter(placesOfEach)) {
+                    workload.leave(placesOfEach);
+                }
+            });
+            callers.add(caller);
+            Awaitility.await()
+                    .pollInterval(Duration.ofMillis(1))
+                    .until(() -> caller.getState() == Thread.State.TIMED_WAITING || !caller.isAlive());
+        }
+        int waiting = (int) callers.stream().filter(Thread::isAlive).count();
+        workload.leave(Workload.MOST_WORKED_ON);
+        Awaitility.await().until(() -> callers.stream().noneMatch(Thread::isAlive));
+        return waiting;
     }
 
     /** Each call that gets in waits, and the next one comes meanwhile. */

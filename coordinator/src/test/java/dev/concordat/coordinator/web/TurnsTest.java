@@ -57,10 +57,13 @@ class TurnsTest {
     }
 
     @Test
-    void nobodyWaitsForLongHoweverManyThereAre() {
-        long[] waits = takeAtOnce(100 * Turns.PER_SECOND, 0);
+    void nobodyWaitsForLongHoweverManyThereAreNorAllUntilTheSameMoment() {
+        takeAtOnce(100 * Turns.PER_SECOND, 0);
 
-        assertThat(waits[waits.length - 1]).isEqualTo(Turns.LONGEST);
+        assertThat(LongStream.of(takeAtOnce(1_000, 0)))
+                .allMatch(wait -> wait >= Turns.LONGEST * 3 / 4 && wait <= Turns.LONGEST)
+                .anyMatch(wait -> wait < Turns.LONGEST * 13 / 16)
+                .anyMatch(wait -> wait > Turns.LONGEST * 15 / 16);
         assertThat(turns.take(3 * SECOND)).as("soon after, they are forgotten").isZero();
     }
 }
