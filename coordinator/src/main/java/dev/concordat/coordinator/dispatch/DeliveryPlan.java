@@ -81,8 +81,8 @@ final class DeliveryPlan {
     }
 
     /**
-     * One of very many that were outstanding before: it is due, unless it is known. The log is not told why it waits, as a million
-     * such reports would take the place of commits; the outage of its participant is there.
+     * One of very many that were outstanding before: it is due, unless it is known. That it waits behind an open circuit
+     * the log is not told: a million such reports would take the place of commits, and the outage of its participant is there.
      */
     void deliverOld(Delivery delivery, long now) {
         if (!branches.containsKey(Call.key(delivery))) {

@@ -126,7 +126,7 @@ public record CoordinatorState(
         return expired;
     }
 
-    /** Every delivery that is outstanding, oldest transaction first: what a new leader has to do. */
+    /** Every delivery that is outstanding, oldest transaction first; a new leader reads the same a part at a time. */
     public List<Delivery> outstanding() {
         List<Delivery> outstanding = new ArrayList<>();
         for (TransactionId id : table.unfinished()) {

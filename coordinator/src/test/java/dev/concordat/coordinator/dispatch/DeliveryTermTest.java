@@ -201,7 +201,7 @@ class DeliveryTermTest {
 
     /** A new leader read a million before it delivered anything, which took up to 23 s. */
     @Test
-    void whatWasUnderWayAndWhatIsNewDoNotWaitUntilABacklogIsRead() {
+    void otherParticipantsDoNotWaitUntilTheBacklogOfOneIsRead() {
         backlog("bank-of-nobody", 10 * Inheritance.PART);
         TransactionId underWay = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
@@ -218,7 +218,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void eachBranchOfABacklogIsToldOnceWhateverEndsOrGetsLostWhileItIsRead() {
+    void eachBranchOfABacklogIsToldOnceThoughItIsReadAnewHalfWay() {
         List<TransactionId> backlog = backlog("bank-a", 5 * Inheritance.PART + 1);
         DeliveryTerm term = term();
         core.apply(new Command.Acknowledge(backlog.removeFirst(), new BranchId("1")));
@@ -238,6 +238,23 @@ class DeliveryTermTest {
         assertThat(told).containsExactlyInAnyOrderElementsOf(backlog);
         assertThat(core.applied().outstanding()).isEmpty();
         assertThat(term.wakeAt()).isEqualTo(Long.MAX_VALUE);
+    }
+
+    @Test
+    void anOldIdentifierWhoseEffectGetsLostIsFoundBehindABacklog() {
+        TransactionId old = core.id();
+        backlog("bank-of-nobody", 2 * Inheritance.PART);
+        DeliveryTerm term = term();
+        assertThat(calls(term)).isEmpty();
+        core.apply(new Command.DecideCommit(old, List.of(prepared("1", "bank-a"))));
+        assertThat(calls(term)).as("all was read before").isEmpty();
+
+        term.missed(core.applied(), core.now);
+
+        assertThat(calls(term)).isEmpty();
+        assertThat(calls(term)).singleElement().satisfies(call -> assertThat(call.branches())
+                .extracting(BranchKey::transaction)
+                .containsExactly(old));
     }
 
     @Test

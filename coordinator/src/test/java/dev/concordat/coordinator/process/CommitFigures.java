@@ -89,8 +89,8 @@ class CommitFigures {
         }
     }
 
-    private static void warmUp(String what, List<ProcessHandle> nodes, WarmUp.Slice slice) throws InterruptedException {
-        System.out.println(WarmUp.of(what, nodes, Duration.ofSeconds(Integer.getInteger("figures.warm")), slice));
+    private void warmUp(String what, List<ProcessHandle> nodes, WarmUp.Slice slice) throws InterruptedException {
+        new WarmUp(Duration.ofSeconds(Integer.getInteger("figures.warm")), figures).run(what, nodes, slice);
     }
 
     /** The one in the middle of the last ones, by its rate. */

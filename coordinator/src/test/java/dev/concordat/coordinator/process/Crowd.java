@@ -25,6 +25,8 @@ final class Crowd {
     private final AtomicLong refused = new AtomicLong();
     private final AtomicLong failed = new AtomicLong();
 
+    private double seconds;
+
     private Crowd() {}
 
     /** When a caller sends the next request. */
@@ -32,7 +34,7 @@ final class Crowd {
         /** At once, but after a refusal when he was told to. */
         PATIENT,
         AT_ONCE,
-        /** Once in each period. If he is late for it, waiting for the last answer, that counts as waiting for this one. */
+        /** Once in each period, but for those in which he still waits for the last answer. */
         BY_THE_CLOCK
     }
 
@@ -58,7 +60,8 @@ final class Crowd {
 
     static Crowd run(int port, List<Callers> all, int seconds) throws InterruptedException {
         Crowd crowd = new Crowd();
-        long end = System.nanoTime() + SECONDS.toNanos(seconds);
+        long begin = System.nanoTime();
+        long end = begin + SECONDS.toNanos(seconds);
         List<Thread> threads = new ArrayList<>();
         for (Callers callers : all) {
             for (int i = 0; i < callers.count(); i++) {
@@ -68,6 +71,7 @@ final class Crowd {
         for (Thread thread : threads) {
             thread.join();
         }
+        crowd.seconds = Math.max(seconds, (System.nanoTime() - begin) / 1e9);
         return crowd;
     }
 
@@ -86,7 +90,7 @@ final class Crowd {
                     case PATIENT ->
                         isServed ? now : now + SECONDS.toNanos(connection.retryAfter()) + upTo(SECONDS.toNanos(1));
                     case AT_ONCE -> now;
-                    case BY_THE_CLOCK -> due + who.period();
+                    case BY_THE_CLOCK -> due + ((now - due) / who.period() + 1) * who.period();
                 };
             }
         } catch (IOException | InterruptedException e) {
@@ -105,6 +109,11 @@ final class Crowd {
         boolean isRefused = connection.status() == 503 && connection.body().contains("overloaded");
         (isServed ? committed : isRefused ? refused : failed).addAndGet(commits);
         return isServed;
+    }
+
+    /** Until the last answer. */
+    double seconds() {
+        return seconds;
     }
 
     long committed() {

@@ -1,5 +1,7 @@
 package dev.concordat.coordinator.process;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.concordat.coordinator.rest.SmallParticipant;
 import dev.concordat.testing.Figures;
 import dev.concordat.testing.Profile;
@@ -43,9 +45,11 @@ class OverloadFigures {
     @ParameterizedTest
     @EnumSource
     void beforeDuringAndAfter(Kind kind, @TempDir Path directory) throws IOException, InterruptedException {
+        // In groups a fast machine commits more than a heap of 256 MB remembers.
+        String heap = kind == Kind.TENFOLD ? "export _JAVA_OPTIONS=-Xmx512m;" : "";
         // Otherwise what nobody takes fills the memory, and new work is refused for that.
         try (SmallParticipant bank = new SmallParticipant("done", "");
-                NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), "")) {
+                NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), heap)) {
             node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
             List<Crowd.Callers> usual =
                     List.of(kind == Kind.TENFOLD ? Crowd.patient(USUAL / GROUP, GROUP) : Crowd.patient(USUAL, 1));
@@ -56,6 +60,7 @@ class OverloadFigures {
             phase(kind + ".crowd", node, crowd, Integer.getInteger("figures.crowd", 20));
             phase(kind + ".after", node, usual, 5);
             phase(kind + ".later", node, usual, SIDE_SECONDS);
+            assertThat(node.output()).doesNotContain("OutOfMemoryError", "memory is short");
             System.out.println(Profile.of(
                     "a commit in the crowd " + kind,
                     Map.of("node", node.process().toHandle()),
@@ -75,10 +80,10 @@ class OverloadFigures {
     private double phase(String name, NodeProcess node, List<Crowd.Callers> who, int seconds)
             throws InterruptedException {
         Crowd crowd = Crowd.run(node.port(), who, seconds);
-        double rate = crowd.committed() / (double) seconds;
+        double rate = crowd.committed() / crowd.seconds();
         double resident = resident(node);
         figures.note(name + ".rate", rate);
-        figures.note(name + ".offered.rate", (crowd.committed() + crowd.refused()) / (double) seconds);
+        figures.note(name + ".offered.rate", (crowd.committed() + crowd.refused()) / crowd.seconds());
         figures.note(name + ".p99", crowd.millisOfAll(0.99));
         figures.note(name + ".patient.p99", crowd.millisOfPatient(0.99));
         figures.note(name + ".failed", (double) crowd.failed());

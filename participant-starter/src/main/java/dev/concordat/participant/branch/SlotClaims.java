@@ -89,7 +89,7 @@ public final class SlotClaims {
 
     /**
      * What others leave, and on the way to an equal part half of what is kept back: who came first sees that, gives way, and so on.
-     * What lost callers have left does not give way; later branches still find the other half then.
+     * What lost callers have left does not give way, and the other half stays free beside it.
      */
     private int share(int before) {
         int keptBack = slots >> Math.min(Integer.SIZE - 1, BITS_KEPT_BACK * (before + 1));

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class SlotClaimsTest {
@@ -76,10 +77,19 @@ class SlotClaimsTest {
     @Test
     void whoComesLateGetsAnEqualPartAsTheOtherOneGivesWay() {
         int room = 64 - 2 - 16;
+        List<String> own = new ArrayList<>();
         List<Integer> held = new ArrayList<>();
-        for (int own = 0; held.size() < 4; held.add(own)) {
-            look(64, of("other", room - own));
-            own += begin(0);
+        while (held.size() < 4) {
+            // It leaves what it sees prepared, as in whatOthersHoldIsLeftToThem.
+            look(
+                    64,
+                    Stream.concat(own.stream(), of("other", room - own.size()).stream())
+                            .toList());
+            while (claims.mayBegin(0)) {
+                own.add(gid("own", own.size()));
+                prepare(own.get(own.size() - 1));
+            }
+            held.add(own.size());
         }
         assertThat(held).containsExactly(8, 16, room / 2, room / 2);
     }

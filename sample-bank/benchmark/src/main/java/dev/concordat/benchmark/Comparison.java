@@ -1,9 +1,9 @@
 package dev.concordat.benchmark;
 
+import dev.concordat.testing.Figures;
 import dev.concordat.testing.Profile;
 import dev.concordat.testing.WarmUp;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,16 +13,16 @@ import java.util.Map;
 /** Subjects in turn, again and again. */
 final class Comparison {
 
-    private static final PrintStream OUT = System.out;
-
     /** Of one subject with one number of callers. */
     private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(6);
 
+    private final WarmUp warmUp;
     private final Meter meter;
     private final Duration slice;
     private final int rounds;
 
-    Comparison(Meter meter, Duration slice, int rounds) {
+    Comparison(Meter meter, Duration slice, int rounds, Figures figures) {
+        this.warmUp = new WarmUp(LONGEST_WARM_UP, figures);
         this.meter = meter;
         this.slice = slice;
         this.rounds = rounds;
@@ -32,11 +32,10 @@ final class Comparison {
     void warmUp(Map<String, Subject> subjects, int callers) throws InterruptedException {
         for (Map.Entry<String, Subject> subject :
                 List.copyOf(subjects.entrySet()).reversed()) {
-            OUT.println(WarmUp.of(
+            warmUp.run(
                     subject.getKey() + ", " + callers + " at once",
                     Meter.jvms(subject.getValue()).values(),
-                    LONGEST_WARM_UP,
-                    () -> Slice.of(subject.getValue(), callers, slice, meter).perSecond()));
+                    () -> Slice.of(subject.getValue(), callers, slice, meter).perSecond());
         }
     }
 

@@ -109,7 +109,7 @@ public final class Cost {
             }
         });
         try {
-            Comparison comparison = new Comparison(new Meter(postgres), settings.slice(), settings.rounds());
+            Comparison comparison = new Comparison(new Meter(postgres), settings.slice(), settings.rounds(), figures);
             List<Table> tables = new ArrayList<>();
             // Most callers first: one alone calls too seldom for all of its code to be compiled in time.
             List<Integer> descending = settings.callers().reversed();

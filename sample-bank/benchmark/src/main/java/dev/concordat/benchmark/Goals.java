@@ -1,6 +1,7 @@
 package dev.concordat.benchmark;
 
 import dev.concordat.testing.Figures;
+import dev.concordat.testing.WarmUp;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * {@code mvn -q -T 1 -Pbenchmark,goals -pl sample-bank/benchmark -am clean verify}: everything that a goal was set for, measured in one
@@ -61,7 +63,15 @@ public final class Goals {
                 "");
         return "Throughput, latency and processor time of transfers and commits: warm, with both compilers, unless a row says otherwise.\n"
                 + "Starts, memory and crowds: with the first compiler alone, as unpack lays a node out.\n\n"
-                + "| | goal | now | |\n|---|---|---|---|\n" + String.join("\n", rows) + "\n";
+                + "| | goal | now | |\n|---|---|---|---|\n" + String.join("\n", rows) + "\n" + notWarm();
+    }
+
+    private String notWarm() {
+        return figures.keySet().stream()
+                .filter(name -> name.startsWith(WarmUp.NOT_WARM))
+                .map(name -> "\nNot warm, its compilers took " + Math.round(100 * of(name)) + " %: "
+                        + name.substring(WarmUp.NOT_WARM.length()).replace('-', ' ') + "\n")
+                .collect(Collectors.joining());
     }
 
     /** Beside 64 commits at once, just before and just after it. */
@@ -133,7 +143,10 @@ public final class Goals {
         atMost("start to ready: processor time", 5, of("start.cpu.millis") / MILLIS, "s");
         atMost("kill -9 with 100,000 undelivered transactions: ready", 10, of("restart.millis") / MILLIS, "s");
         atMost("kill -9 with a million of them: ready", 20, of("restart.million.millis") / MILLIS, "s");
-        noted("and from then until a new commit is carried out", of("million.delivery.millis") / MILLIS, "s");
+        noted(
+                "and from then until another participant has carried out a new commit",
+                of("million.delivery.millis") / MILLIS,
+                "s");
     }
 
     private void memory() {
