@@ -175,6 +175,8 @@ class CrowdIT {
                         try {
                             if (vanishes) {
                                 sellAndVanish();
+                                // A caller that vanishes is missed for a while; at once would be a flood of them.
+                                pause(500);
                             } else {
                                 sell();
                                 tally.commits.add(tally.millis());
@@ -220,8 +222,6 @@ class CrowdIT {
                         .POST(HttpRequest.BodyPublishers.noBody())
                         .build(),
                 HttpResponse.BodyHandlers.discarding());
-        // A caller that vanishes is missed for a while; one that came back at once would be a flood of them.
-        pause(500);
     }
 
     @Test
@@ -237,6 +237,11 @@ class CrowdIT {
 
     @Test
     void whatVanishedCallersLeaveIsGoneLongBeforeItsTimeIsUp() throws Exception {
+        // The worst moment to begin at: they have all that first branches may take.
+        for (int i = 0; i < SLOTS * 2 / 3; i++) {
+            sellAndVanish();
+        }
+
         Tally tally = run(CALLERS / 3, RUN_WITH_VANISHING);
         double oldest = Double.parseDouble(Site.query(
                         server.admin(),
