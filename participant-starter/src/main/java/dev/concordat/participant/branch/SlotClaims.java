@@ -87,19 +87,19 @@ public final class SlotClaims {
         return !full && (slots == UNKNOWN || held() < share(before));
     }
 
-    /**
-     * What others leave, and on the way to an equal part half of what is kept back: who came first sees that, gives way, and so on.
-     * What lost callers have left does not give way, and the other half stays free beside it.
-     */
+    /** What others leave, or an equal part: who came first sees that it is taken, and gives way. */
     private int share(int before) {
         int keptBack = slots >> Math.min(Integer.SIZE - 1, BITS_KEPT_BACK * (before + 1));
         int room = slots - reserve - keptBack;
-        // A later branch goes by what is free now: to be careful for it would cost the branches before it.
-        int left = room - (before == 0 ? others : othersNow);
-        int free = slots - reserve - othersNow;
-        int claimed = Math.min(room / sharers, free - Math.min(keptBack, free) / 2);
+        int claimed = before > 0 ? room / sharers : Math.min(room / sharers, freeForFirstBranches(keptBack));
         // One at least, however many there are: who has none would never learn that some come free.
-        return room <= 0 ? 0 : Math.max(1, Math.max(left, claimed));
+        return room <= 0 ? 0 : Math.max(room - others, Math.max(1, claimed));
+    }
+
+    /** What lost callers have left does not give way: beside it, first branches leave half of what is kept back to their later ones. */
+    private int freeForFirstBranches(int keptBack) {
+        int free = slots - reserve - othersNow;
+        return free - Math.min(keptBack, free) / 2;
     }
 
     private int held() {

@@ -107,18 +107,6 @@ class SlotClaimsTest {
         assertThat(begin(0)).isEqualTo((200 - 2 - 180) / 2);
     }
 
-    @Test
-    void aLaterBranchTakesWhatOthersHaveJustLeftAndAFirstOneIsCareful() {
-        look(64, of("other", 20));
-        assertThat(claims.lookBegins()).isTrue();
-        claims.glanced(64, of("other", 1));
-
-        int first = begin(0);
-
-        assertThat(first).isEqualTo(64 - 2 - 16 - 20);
-        assertThat(first + begin(9)).isEqualTo(64 - 2 - 1);
-    }
-
     /** Six of them, which end what any of them has prepared: an equal part is a sixth, and not the half of it for each. */
     @Test
     void instancesOfOneServiceShareByTheirNumber() {

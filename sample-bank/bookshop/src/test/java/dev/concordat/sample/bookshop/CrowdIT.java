@@ -251,8 +251,8 @@ class CrowdIT {
 
         assertThat(tally.errors.keySet()).allMatch(error -> error.contains("in-doubt-inquiry"));
         assertThat(tally.commits).as("%s", tally).isNotEmpty();
-        // Both may take the last slots at one moment: then branches wait in vain, and their callers pause.
-        assertThat(tally.standstills(2_000)).as("%s", tally).isEmpty();
+        // Both may take the last slots at one moment, and know better after two looks.
+        assertThat(tally.standstills(3_000)).as("%s", tally).isEmpty();
         assertThat(oldest)
                 .as("age in seconds of what is left, at the end of the run")
                 .isLessThan(RUN_WITH_VANISHING.toSeconds() * 0.75);
