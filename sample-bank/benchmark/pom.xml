@@ -20,6 +20,7 @@
     <cost.callers>1,16</cost.callers>
     <cost.rounds>3</cost.rounds>
     <cost.seconds>3</cost.seconds>
+    <cost.warm>300</cost.warm>
     <cost.subjects></cost.subjects>
   </properties>
 
@@ -193,6 +194,7 @@
                     <argument>-Dcost.callers=${cost.callers}</argument>
                     <argument>-Dcost.rounds=${cost.rounds}</argument>
                     <argument>-Dcost.seconds=${cost.seconds}</argument>
+                    <argument>-Dcost.warm=${cost.warm}</argument>
                     <argument>-Dcost.subjects=${cost.subjects}</argument>
                     <argument>-classpath</argument>
                     <classpath/>

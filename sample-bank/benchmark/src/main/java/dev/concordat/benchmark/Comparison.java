@@ -13,23 +13,21 @@ import java.util.Map;
 /** Subjects in turn, again and again. */
 final class Comparison {
 
-    /** Of one subject with one number of callers. */
-    private static final Duration LONGEST_WARM_UP = Duration.ofMinutes(6);
-
-    private final WarmUp warmUp;
+    private final Figures figures;
     private final Meter meter;
     private final Duration slice;
     private final int rounds;
 
     Comparison(Meter meter, Duration slice, int rounds, Figures figures) {
-        this.warmUp = new WarmUp(LONGEST_WARM_UP, figures);
+        this.figures = figures;
         this.meter = meter;
         this.slice = slice;
         this.rounds = rounds;
     }
 
     /** The first subject comes last, so that two of its slices agree just before all are compared with it. */
-    void warmUp(Map<String, Subject> subjects, int callers) throws InterruptedException {
+    void warmUp(Map<String, Subject> subjects, int callers, Duration longest) throws InterruptedException {
+        WarmUp warmUp = new WarmUp(longest, figures);
         for (Map.Entry<String, Subject> subject :
                 List.copyOf(subjects.entrySet()).reversed()) {
             warmUp.run(

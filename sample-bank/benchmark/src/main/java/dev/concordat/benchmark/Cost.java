@@ -114,7 +114,7 @@ public final class Cost {
             // Most callers first: one alone calls too seldom for all of its code to be compiled in time.
             List<Integer> descending = settings.callers().reversed();
             for (int callers : descending) {
-                comparison.warmUp(subjects, callers);
+                comparison.warmUp(subjects, callers, settings.longestWarmUp(callers));
                 Table table = new Table(title, callers, comparison.run(subjects, callers));
                 tables.addFirst(table);
                 table.note(figures);

@@ -13,10 +13,17 @@ import java.util.stream.Stream;
  * @param callers how many there are at once, ascending, one table for each
  * @param rounds in which each subject has its slice
  * @param slice how long one takes
+ * @param warmUp the longest that one subject gets with the most callers
  * @param subjects names to be measured, all if there is none; the first of each group always is
  */
 record Settings(
-        Path repository, Path target, List<Integer> callers, int rounds, Duration slice, List<String> subjects) {
+        Path repository,
+        Path target,
+        List<Integer> callers,
+        int rounds,
+        Duration slice,
+        Duration warmUp,
+        List<String> subjects) {
 
     static Settings ofSystem() {
         return new Settings(
@@ -25,6 +32,7 @@ record Settings(
                 words("cost.callers", "1,16").map(Integer::valueOf).sorted().toList(),
                 Integer.getInteger("cost.rounds", 3),
                 Duration.ofSeconds(Integer.getInteger("cost.seconds", 3)),
+                Duration.ofSeconds(Integer.getInteger("cost.warm", 300)),
                 words("cost.subjects", "").toList());
     }
 
@@ -32,6 +40,11 @@ record Settings(
         return Stream.of(System.getProperty(property, usual).split(","))
                 .map(String::strip)
                 .filter(word -> !word.isEmpty());
+    }
+
+    /** With fewer callers than the most, little is left to compile. */
+    Duration longestWarmUp(int atOnce) {
+        return atOnce == callers.getLast() ? warmUp : warmUp.dividedBy(5);
     }
 
     boolean wants(String subject) {
