@@ -4,6 +4,8 @@ import dev.concordat.sample.stack.Load;
 import dev.concordat.sample.stack.Stack;
 import dev.concordat.sample.stack.StackPlan;
 import dev.concordat.sample.stack.StackPorts;
+import dev.concordat.testing.Usage;
+import java.io.PrintStream;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 /** A bank that is killed while money moves, as in the demo: it starts while the rest of the transfers waits for it. */
 final class Comeback {
 
+    private static final PrintStream OUT = System.out;
     private static final int TRANSFERS = 1_000;
     private static final double KILLED_AFTER = 0.4;
     private static final int CLIENTS = 16;
@@ -37,8 +40,15 @@ final class Comeback {
             stack.bankB().start();
             stack.bankB().awaitReady();
             Duration away = Duration.ofNanos(System.nanoTime() - begin);
+            say(away, Usage.of(ProcessHandle.of(stack.bankB().pid()).orElseThrow()));
             clients.join();
             return away;
         }
+    }
+
+    private static void say(Duration away, Usage used) {
+        OUT.printf(
+                "a killed bank is ready after %d ms, with %d ms of processor time, of which compilers took %d%n",
+                away.toMillis(), used.cpu().toMillis(), used.compiling().toMillis());
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.benchmark;
 
 import dev.concordat.testing.LocalPostgres;
+import dev.concordat.testing.Usage;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -45,7 +46,9 @@ final class Meter {
 
     Reading read(Subject subject) {
         Map<String, Duration> cpu = new TreeMap<>();
-        cpu.put(DATABASE, time(postgres.processes()));
+        List<ProcessHandle> server = postgres.processes();
+        // Pools end idle sessions, and each was a child of the first.
+        cpu.put(DATABASE, time(server).plus(Usage.ofEndedChildren(server.getFirst())));
         jvms(subject).forEach((who, process) -> cpu.put(who, time(List.of(process))));
         return new Reading(cpu, flushes());
     }

@@ -3,6 +3,7 @@ package dev.concordat.testing;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,6 +18,8 @@ public final class Usage {
 
     private static final int USER_TICKS = 11;
     private static final int KERNEL_TICKS = 12;
+    private static final int CHILDREN_USER_TICKS = 13;
+    private static final int CHILDREN_KERNEL_TICKS = 14;
 
     private final Duration cpu;
     private final Map<String, OfThread> threads;
@@ -42,11 +45,26 @@ public final class Usage {
         return new Usage(process.info().totalCpuDuration().orElse(Duration.ZERO), threads);
     }
 
+    /** Processor time of its children that have ended, which no list of processes has any more. Only Linux tells; zero elsewhere. */
+    public static Duration ofEndedChildren(ProcessHandle process) {
+        try {
+            String[] fields = afterName(Files.readString(Path.of("/proc/" + process.pid() + "/stat")));
+            return TICK.multipliedBy(
+                    Long.parseLong(fields[CHILDREN_USER_TICKS]) + Long.parseLong(fields[CHILDREN_KERNEL_TICKS]));
+        } catch (IOException hasEnded) {
+            return Duration.ZERO;
+        }
+    }
+
+    private static String[] afterName(String stat) {
+        return stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
+    }
+
     private static OfThread read(File thread) {
         try {
             String stat = Files.readString(thread.toPath().resolve("stat"));
             int nameEnds = stat.lastIndexOf(')');
-            String[] fields = stat.substring(nameEnds + 2).split(" ", -1);
+            String[] fields = afterName(stat);
             long ticks = Long.parseLong(fields[USER_TICKS]) + Long.parseLong(fields[KERNEL_TICKS]);
             long waits = Files.readAllLines(thread.toPath().resolve("status")).stream()
                     .filter(line -> line.startsWith("voluntary_ctxt_switches"))
