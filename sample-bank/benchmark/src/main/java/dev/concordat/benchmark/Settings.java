@@ -42,7 +42,7 @@ record Settings(
                 .filter(word -> !word.isEmpty());
     }
 
-    /** With fewer callers than the most, little is left to compile. */
+    /** Later tables get a fifth, so that a run ends in time. Who is not warm by then is named. */
     Duration longestWarmUp(int atOnce) {
         return atOnce == callers.getLast() ? warmUp : warmUp.dividedBy(5);
     }
