@@ -176,6 +176,26 @@
                 </configuration>
               </execution>
               <execution>
+                <id>comeback</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>java</executable>
+                  <inheritIo>true</inheritIo>
+                  <arguments>
+                    <!-- What is killed comes back as in the demo. -->
+                    <argument>-Dquick.start=true</argument>
+                    <argument>-Dcost.repository=${maven.multiModuleProjectDirectory}</argument>
+                    <argument>-Dcost.target=${project.build.directory}/cost</argument>
+                    <argument>-classpath</argument>
+                    <classpath/>
+                    <argument>dev.concordat.benchmark.Comeback</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+              <execution>
                 <id>cost</id>
                 <phase>verify</phase>
                 <goals>
@@ -231,8 +251,6 @@
                   <executable>java</executable>
                   <inheritIo>true</inheritIo>
                   <arguments>
-                    <!-- What is killed comes back as in the demo. -->
-                    <argument>-Dquick.start=true</argument>
                     <argument>-Dcost.repository=${maven.multiModuleProjectDirectory}</argument>
                     <argument>-Dcost.target=${project.build.directory}/cost</argument>
                     <argument>-classpath</argument>

@@ -1,16 +1,20 @@
 package dev.concordat.coordinator.process;
 
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.rest.SmallParticipant;
 import dev.concordat.testing.Figures;
+import dev.concordat.testing.MemoryProfile;
 import dev.concordat.testing.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,10 +30,12 @@ class OverloadFigures {
     private static final int USUAL = 64;
     private static final int GROUP = 16;
     private static final int SIDE_SECONDS = 15;
+    private static final int LOOK_SECONDS = 5;
     private static final int TIMES = 10;
 
     private final Figures figures = new Figures(Path.of("target", "figures.properties"));
     private final int callers = Integer.getInteger("figures.callers");
+    private final int crowdSeconds = Integer.getInteger("figures.crowd", 20);
 
     /** Who comes. */
     enum Kind {
@@ -41,23 +47,18 @@ class OverloadFigures {
         TENFOLD
     }
 
-    /** A node for each crowd: its small heap has no room to remember the commits of all. */
     @ParameterizedTest
     @EnumSource
     void beforeDuringAndAfter(Kind kind, @TempDir Path directory) throws IOException, InterruptedException {
-        // In groups a fast machine commits more than a heap of 256 MB remembers.
-        String heap = kind == Kind.TENFOLD ? "export _JAVA_OPTIONS=-Xmx512m;" : "";
-        // Otherwise what nobody takes fills the memory, and new work is refused for that.
         try (SmallParticipant bank = new SmallParticipant("done", "");
-                NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), heap)) {
-            node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
-            List<Crowd.Callers> usual =
-                    List.of(kind == Kind.TENFOLD ? Crowd.patient(USUAL / GROUP, GROUP) : Crowd.patient(USUAL, 1));
+                NodeProcess node = start(kind, directory)) {
+            register(bank, node);
+            List<Crowd.Callers> usual = usual(kind);
             phase(kind + ".warm", node, usual, SIDE_SECONDS);
             // Machines get faster and slower within minutes, so that a crowd is compared with both its sides.
             double capacity = phase(kind + ".before", node, usual, SIDE_SECONDS);
             List<Crowd.Callers> crowd = crowd(kind, capacity);
-            phase(kind + ".crowd", node, crowd, Integer.getInteger("figures.crowd", 20));
+            phase(kind + ".crowd", node, crowd, crowdSeconds);
             phase(kind + ".after", node, usual, 5);
             phase(kind + ".later", node, usual, SIDE_SECONDS);
             assertThat(node.output()).doesNotContain("OutOfMemoryError", "memory is short");
@@ -66,6 +67,66 @@ class OverloadFigures {
                     Map.of("node", node.process().toHandle()),
                     () -> Crowd.run(node.port(), crowd, SIDE_SECONDS).committed()));
         }
+    }
+
+    /** And after as many commits without a crowd, which tells what is the crowd's doing from what any load does. */
+    @ParameterizedTest
+    @EnumSource(names = {"IMPATIENT", "TENFOLD"})
+    void whereMemoryGoes(Kind kind, @TempDir Path directory) throws Exception {
+        long commits;
+        try (SmallParticipant bank = new SmallParticipant("done", "");
+                NodeProcess node = start(kind, directory.resolve("crowded"));
+                ExecutorService beside = Executors.newSingleThreadExecutor()) {
+            MemoryProfile memory = new MemoryProfile(node.process().toHandle());
+            List<Crowd.Callers> crowd = crowd(kind, warmUp(kind, bank, node));
+            memory.look("before");
+            Future<Crowd> crowded = beside.submit(() -> Crowd.run(node.port(), crowd, crowdSeconds + LOOK_SECONDS));
+            SECONDS.sleep(crowdSeconds);
+            memory.look("in the crowd");
+            commits = crowded.get().committed();
+            memory.look("after it");
+            System.out.println(memory.markdown("the crowd %s, %d commits".formatted(kind, commits)));
+        }
+        try (SmallParticipant bank = new SmallParticipant("done", "");
+                NodeProcess node = start(kind, directory.resolve("calm"))) {
+            MemoryProfile memory = new MemoryProfile(node.process().toHandle());
+            warmUp(kind, bank, node);
+            memory.look("before");
+            long calm = 0;
+            while (calm < commits) {
+                long more = Crowd.run(node.port(), usual(kind), LOOK_SECONDS).committed();
+                assertThat(more).as("commits of a node that is not crowded").isPositive();
+                calm += more;
+            }
+            memory.look("after them");
+            System.out.println(memory.markdown("without the crowd %s, %d commits".formatted(kind, calm)));
+        }
+    }
+
+    /** A node for each crowd: its small heap has no room to remember the commits of all. */
+    private static NodeProcess start(Kind kind, Path directory) throws IOException {
+        // In groups a fast machine commits more than a heap of 256 MB remembers.
+        String heap = kind == Kind.TENFOLD ? "export _JAVA_OPTIONS=-Xmx512m;" : "";
+        Files.createDirectories(directory);
+        return NodeProcess.start(directory.resolve("output"), directory.resolve("data"), heap);
+    }
+
+    /** Otherwise what nobody takes fills the memory, and new work is refused for that. */
+    private static void register(SmallParticipant bank, NodeProcess node) throws IOException, InterruptedException {
+        node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
+    }
+
+    /** Returns commits a second at its end. */
+    private static double warmUp(Kind kind, SmallParticipant bank, NodeProcess node)
+            throws IOException, InterruptedException {
+        register(bank, node);
+        Crowd.run(node.port(), usual(kind), SIDE_SECONDS);
+        Crowd warm = Crowd.run(node.port(), usual(kind), SIDE_SECONDS);
+        return warm.committed() / warm.seconds();
+    }
+
+    private static List<Crowd.Callers> usual(Kind kind) {
+        return List.of(kind == Kind.TENFOLD ? Crowd.patient(USUAL / GROUP, GROUP) : Crowd.patient(USUAL, 1));
     }
 
     private List<Crowd.Callers> crowd(Kind kind, double capacity) {
@@ -81,7 +142,7 @@ class OverloadFigures {
             throws InterruptedException {
         Crowd crowd = Crowd.run(node.port(), who, seconds);
         double rate = crowd.committed() / crowd.seconds();
-        double resident = resident(node);
+        double resident = MemoryProfile.resident(node.process().toHandle());
         figures.note(name + ".rate", rate);
         figures.note(name + ".offered.rate", (crowd.committed() + crowd.refused()) / crowd.seconds());
         figures.note(name + ".p99", crowd.millisOfAll(0.99));
@@ -99,18 +160,5 @@ class OverloadFigures {
                 crowd.failed(),
                 resident);
         return rate;
-    }
-
-    /** What the node's process holds, in MiB. */
-    private static double resident(NodeProcess node) {
-        try (Stream<String> status =
-                Files.lines(Path.of("/proc", Long.toString(node.process().pid()), "status"))) {
-            return status.filter(line -> line.startsWith("VmRSS:"))
-                            .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                            .sum()
-                    / 1024.0;
-        } catch (IOException notLinux) {
-            return Double.NaN;
-        }
     }
 }

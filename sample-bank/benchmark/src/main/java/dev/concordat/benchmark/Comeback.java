@@ -4,14 +4,21 @@ import dev.concordat.sample.stack.Load;
 import dev.concordat.sample.stack.Stack;
 import dev.concordat.sample.stack.StackPlan;
 import dev.concordat.sample.stack.StackPorts;
+import dev.concordat.testing.JavaProcess;
+import dev.concordat.testing.Profile;
 import dev.concordat.testing.Usage;
 import java.io.PrintStream;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
-/** A bank that is killed while money moves, as in the demo: it starts while the rest of the transfers waits for it. */
-final class Comeback {
+/**
+ * A bank that is killed while money moves, as in the demo: it starts while the rest of the transfers waits for it. Then once more, when
+ * nothing else is going on.
+ */
+public final class Comeback {
 
     private static final PrintStream OUT = System.out;
     private static final int TRANSFERS = 1_000;
@@ -22,9 +29,11 @@ final class Comeback {
 
     private Comeback() {}
 
-    /** How long it is away. */
-    static Duration time(Path repository, Path logs) throws InterruptedException {
-        StackPlan plan = new StackPlan(repository, logs, StackPorts.free(3));
+    /** Prints how long it is away, and who has the processors meanwhile. */
+    public static void main(String[] arguments) throws InterruptedException {
+        Settings settings = Settings.ofSystem();
+        StackPlan plan =
+                new StackPlan(settings.repository(), settings.target().resolve("comeback"), StackPorts.free(3));
         try (Stack stack = Stack.prepare(plan)) {
             stack.startCoordinators();
             stack.startServices();
@@ -35,20 +44,43 @@ final class Comeback {
             while (load.tally().settled() < KILLED_AFTER * TRANSFERS) {
                 Thread.sleep(BETWEEN_LOOKS);
             }
-            long begin = System.nanoTime();
-            stack.bankB().kill();
-            stack.bankB().start();
-            stack.bankB().awaitReady();
-            Duration away = Duration.ofNanos(System.nanoTime() - begin);
-            say(away, Usage.of(ProcessHandle.of(stack.bankB().pid()).orElseThrow()));
+            Duration away = killBank(stack, "while " + CLIENTS + " clients go on");
+            Goals.ofCost(settings.target()).note("bank.back.millis", (double) away.toMillis());
             clients.join();
-            return away;
+            killBank(stack, "when all is idle");
         }
     }
 
-    private static void say(Duration away, Usage used) {
-        OUT.printf(
-                "a killed bank is ready after %d ms, with %d ms of processor time, of which compilers took %d%n",
-                away.toMillis(), used.cpu().toMillis(), used.compiling().toMillis());
+    /** Returns how long it is away. */
+    private static Duration killBank(Stack stack, String when) {
+        JavaProcess bank = stack.bankB();
+        Map<String, Duration> before = timesOfOthers(stack);
+        long begin = System.nanoTime();
+        bank.kill();
+        bank.start();
+        bank.awaitReady();
+        Duration away = Duration.ofNanos(System.nanoTime() - begin);
+        Usage used = usage(bank);
+        String others = timesOfOthers(stack).entrySet().stream()
+                .map(other -> other.getKey() + " "
+                        + other.getValue().minus(before.get(other.getKey())).toMillis())
+                .collect(Collectors.joining(", "));
+        OUT.println(Profile.ofStart("a killed bank is ready after " + away.toMillis() + " ms, " + when, used));
+        OUT.println("Meanwhile, in ms of processor time: " + others + "\n");
+        return away;
+    }
+
+    private static Map<String, Duration> timesOfOthers(Stack stack) {
+        Map<String, Duration> times = new LinkedHashMap<>();
+        stack.processes().stream()
+                .filter(process -> !process.equals(stack.bankB()))
+                .forEach(process -> times.put(process.name(), usage(process).cpu()));
+        times.put(Meter.DATABASE, Meter.timeOf(stack.postgres()));
+        times.put("clients", Usage.of(ProcessHandle.current()).cpu());
+        return times;
+    }
+
+    private static Usage usage(JavaProcess process) {
+        return Usage.of(ProcessHandle.of(process.pid()).orElseThrow());
     }
 }

@@ -39,11 +39,6 @@ public final class Goals {
             figures.putAll(new Figures(settings.repository().resolve(module + "/target/figures.properties")).read());
         }
         figures.putAll(ofCost(settings.target()).read());
-        figures.put(
-                "bank.back",
-                Comeback.time(settings.repository(), settings.target().resolve("comeback"))
-                                .toMillis()
-                        / MILLIS);
         String table = new Goals(figures).table();
         Files.writeString(settings.target().resolve("goals.md"), table);
         OUT.println(table);
@@ -129,7 +124,7 @@ public final class Goals {
                         / Math.max(inOneProcess("Narayana"), inOneProcess("Atomikos")),
                 "");
         atMost("phase one of a branch with one statement: round trips", 2, of("branch.round.trips"), "");
-        atMost("a killed bank is back, while 16 clients go on", 6, of("bank.back"), "s");
+        atMost("a killed bank is back, while 16 clients go on", 6, of("bank.back.millis") / MILLIS, "s");
     }
 
     private void nodes() {

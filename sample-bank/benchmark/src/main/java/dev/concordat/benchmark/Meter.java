@@ -46,11 +46,16 @@ final class Meter {
 
     Reading read(Subject subject) {
         Map<String, Duration> cpu = new TreeMap<>();
-        List<ProcessHandle> server = postgres.processes();
-        // Pools end idle sessions, and each was a child of the first.
-        cpu.put(DATABASE, time(server).plus(Usage.ofEndedChildren(server.getFirst())));
+        cpu.put(DATABASE, timeOf(postgres));
         jvms(subject).forEach((who, process) -> cpu.put(who, time(List.of(process))));
         return new Reading(cpu, flushes());
+    }
+
+    /** Processor time of all its processes. */
+    static Duration timeOf(LocalPostgres postgres) {
+        List<ProcessHandle> server = postgres.processes();
+        // Pools end idle sessions, and each was a child of the first.
+        return time(server).plus(Usage.ofEndedChildren(server.getFirst()));
     }
 
     private static Duration time(List<ProcessHandle> processes) {

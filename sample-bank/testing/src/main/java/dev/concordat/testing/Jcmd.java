@@ -1,7 +1,7 @@
 package dev.concordat.testing;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -20,11 +20,20 @@ public final class Jcmd {
     public static String ask(ProcessHandle jvm, List<String> words) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(JCMD.toString(), Long.toString(jvm.pid()));
         builder.command().addAll(words);
-        Process asked = builder.redirectErrorStream(true).start();
-        String said = new String(asked.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (asked.waitFor() != 0) {
-            throw new IllegalStateException(builder.command() + " failed: " + said);
+        // Not a pipe: a JVM that asks about itself cannot empty one while it stands still to answer.
+        Path answer = Files.createTempFile("concordat-jcmd-", ".txt");
+        try {
+            int code = builder.redirectErrorStream(true)
+                    .redirectOutput(answer.toFile())
+                    .start()
+                    .waitFor();
+            String said = Files.readString(answer);
+            if (code != 0) {
+                throw new IllegalStateException(builder.command() + " failed: " + said);
+            }
+            return said;
+        } finally {
+            Files.delete(answer);
         }
-        return said;
     }
 }

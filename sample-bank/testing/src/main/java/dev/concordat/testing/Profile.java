@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import jdk.jfr.consumer.RecordedEvent;
@@ -70,21 +71,24 @@ public final class Profile {
     }
 
     /**
-     * Where a node's processor time has gone since it began, by its threads: with a flight recorder from the start Java would do without
+     * Where a JVM's processor time has gone since it began, by its threads: with a flight recorder from the start Java would do without
      * its ahead-of-time cache.
      *
      * @return a table in Markdown
      */
     public static String ofStart(String title, Usage used) {
         Map<String, Duration> rows = new LinkedHashMap<>();
-        rows.put("main thread: Spring, Tomcat, opening the log", used.cpuOf(name -> name.equals("java")));
+        Predicate<String> main = name -> name.equals("java");
+        rows.put("main thread: Spring, Tomcat, opening the log or the database", used.cpuOf(main));
         // Their names begin with that of the node, and Linux cuts off the rest.
         rows.put("threads of Ratis: reading and applying the log", used.cpuOf(name -> name.matches("n\\d+[-@].*")));
         rows.put("compilers", used.compiling());
         rows.put("collector", used.collecting());
         rows.put("others, and those that have ended", rows.values().stream().reduce(used.cpu(), Duration::minus));
         rows.put("**all**", used.cpu());
+        rows.put("besides, the main thread has waited for a processor", used.queuedOf(main));
         return rows.entrySet().stream()
+                .filter(row -> !row.getValue().isZero())
                 .map(row -> String.format(
                         Locale.ROOT,
                         "| %s | %,d |%n",

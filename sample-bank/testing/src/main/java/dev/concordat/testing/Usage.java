@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What a JVM has used, as the system counts it. Of single threads only Linux tells: elsewhere they seem to have used nothing. */
@@ -27,8 +28,16 @@ public final class Usage {
     /**
      * @param name its first 15 characters
      * @param waits how often it has given up its processor
+     * @param queued how long it could have run, had a processor been free
      */
-    record OfThread(String name, Duration cpu, long waits) {}
+    record OfThread(String name, Duration cpu, long waits, Duration queued) {
+
+        static final OfThread NONE = new OfThread("", Duration.ZERO, 0, Duration.ZERO);
+
+        OfThread since(OfThread then) {
+            return new OfThread(name, cpu.minus(then.cpu), waits - then.waits, queued.minus(then.queued));
+        }
+    }
 
     private Usage(Duration cpu, Map<String, OfThread> threads) {
         this.cpu = cpu;
@@ -70,9 +79,19 @@ public final class Usage {
                     .filter(line -> line.startsWith("voluntary_ctxt_switches"))
                     .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
                     .sum();
-            return new OfThread(stat.substring(stat.indexOf('(') + 1, nameEnds), TICK.multipliedBy(ticks), waits);
+            return new OfThread(
+                    stat.substring(stat.indexOf('(') + 1, nameEnds), TICK.multipliedBy(ticks), waits, queued(thread));
         } catch (IOException hasEnded) {
-            return new OfThread("", Duration.ZERO, 0);
+            return OfThread.NONE;
+        }
+    }
+
+    private static Duration queued(File thread) {
+        try {
+            return Duration.ofNanos(Long.parseLong(
+                    Files.readString(thread.toPath().resolve("schedstat")).split(" ", -1)[1]));
+        } catch (IOException notCounted) {
+            return Duration.ZERO;
         }
     }
 
@@ -80,9 +99,9 @@ public final class Usage {
     public Usage since(Usage before) {
         Map<String, OfThread> added = new HashMap<>();
         threads.forEach((id, now) -> {
-            OfThread then = before.threads.getOrDefault(id, new OfThread(now.name(), Duration.ZERO, 0));
+            OfThread then = before.threads.getOrDefault(id, OfThread.NONE);
             if (now.waits() >= then.waits()) {
-                added.put(id, new OfThread(now.name(), now.cpu().minus(then.cpu()), now.waits() - then.waits()));
+                added.put(id, now.since(then));
             }
         });
         return new Usage(cpu.minus(before.cpu), added);
@@ -104,9 +123,18 @@ public final class Usage {
     }
 
     Duration cpuOf(Predicate<String> name) {
+        return sum(name, OfThread::cpu);
+    }
+
+    /** How long they have waited for a processor. */
+    Duration queuedOf(Predicate<String> name) {
+        return sum(name, OfThread::queued);
+    }
+
+    private Duration sum(Predicate<String> name, Function<OfThread, Duration> time) {
         return threads.values().stream()
                 .filter(thread -> name.test(thread.name()))
-                .map(OfThread::cpu)
+                .map(time)
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
