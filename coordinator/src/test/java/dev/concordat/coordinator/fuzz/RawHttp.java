@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Locale;
@@ -30,13 +31,32 @@ public final class RawHttp {
      */
     public record Answer(int status, Map<String, String> headers, String body) {}
 
-    /** What comes back until the server closes; the request is followed by the end of the stream. */
+    /**
+     * What comes back until the server closes; the request is followed by the end of the stream.
+     *
+     * @throws SocketException if the connection breaks before anything has come back
+     */
     public Answer exchange(byte[] request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(PATIENCE_MILLIS);
-            socket.getOutputStream().write(request);
-            socket.shutdownOutput();
-            return answer(socket.getInputStream().readAllBytes());
+            // A server may answer and close while more is sent than it was told of, as a body without a length.
+            SocketException broken = null;
+            try {
+                socket.getOutputStream().write(request);
+                socket.shutdownOutput();
+            } catch (SocketException whileSending) {
+                broken = whileSending;
+            }
+            ByteArrayOutputStream received = new ByteArrayOutputStream();
+            try {
+                socket.getInputStream().transferTo(received);
+            } catch (SocketException whileReading) {
+                broken = whileReading;
+            }
+            if (broken != null && received.size() == 0) {
+                throw broken;
+            }
+            return answer(received.toByteArray());
         }
     }
 

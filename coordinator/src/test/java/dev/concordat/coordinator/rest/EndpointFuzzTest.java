@@ -23,6 +23,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -117,6 +119,19 @@ class EndpointFuzzTest {
                     .as(query)
                     .isEqualTo(400);
         }
+    }
+
+    /** Found by the test below, now and then: the node has answered and closed before all of it is sent. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "others may drop what had come before a connection was reset")
+    void aBodyWithoutALengthIsNotWaitedFor() throws IOException {
+        String request =
+                "HEAD /v1/commits HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n" + " ".repeat(16 << 20);
+
+        RawHttp.Answer answer =
+                new RawHttp(URI.create(node.base()).getPort()).exchange(request.getBytes(StandardCharsets.US_ASCII));
+
+        assertThat(answer.status()).isEqualTo(405);
     }
 
     @Test
