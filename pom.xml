@@ -625,7 +625,7 @@
       </properties>
     </profile>
     <!-- mvn -q -T 1 -Pbenchmark,goals -pl sample-bank/benchmark -am clean verify: the same, and beside it everything that a goal was set
-         for; one to two hours. Figures of an earlier run would stay in the table, so clean. -->
+         for; some two hours. Figures of an earlier run would stay in the table, so clean. -->
     <profile>
       <id>goals</id>
       <properties>
