@@ -21,11 +21,12 @@
     <module>protocol</module>
     <module>db-migrations</module>
     <module>docs/spec</module>
-    <module>participant-starter/rules</module>
+    <module>participant-starter/core</module>
     <module>participant-starter</module>
     <module>participant-starter/bom</module>
     <module>coordinator</module>
     <module>sample-bank</module>
+    <module>verification</module>
   </modules>
 
   <properties>
@@ -108,12 +109,12 @@
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
-        <artifactId>concordat-testing</artifactId>
+        <artifactId>concordat-verification-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
-        <artifactId>concordat-participant-rules</artifactId>
+        <artifactId>concordat-participant-core</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -573,7 +574,7 @@
       </properties>
     </profile>
     <!-- mvn -Psoak -pl coordinator,docs/spec -am test: the simulation, the whole model and the fuzzing alone, for as long as one likes;
-         mvn -Psoak -Dskip.unit.tests -pl sample-bank/bookshop -am verify: the atomicity probe, and starts that find the
+         mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: the atomicity probe, and starts that find the
          coordinators away for half a minute;
          mvn -Psoak -Dskip.unit.tests -Dit.test=HistoryLoadIT -pl coordinator -am verify: the history under load. -->
     <profile>
@@ -629,11 +630,11 @@
         <skip.unit.tests>true</skip.unit.tests>
         <spotless.check.skip>true</spotless.check.skip>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,RowsIT,TeethIT</it.test>
+        <it.test>CrashMatrixIT,RowsIT,NegativeControlsIT</it.test>
         <it.excluded></it.excluded>
       </properties>
     </profile>
-    <!-- mvn -q -T 1 -Pbenchmark verify: builds without tests, then measures with sample-bank/benchmark and sample-bank/chaos. -->
+    <!-- mvn -q -T 1 -Pbenchmark verify: builds without tests, then measures with verification/benchmark and verification/chaos. -->
     <profile>
       <id>benchmark</id>
       <properties>
@@ -641,7 +642,7 @@
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
-    <!-- mvn -q -T 1 -Pbenchmark,goals -pl sample-bank/benchmark -am clean verify: the same, and beside it everything that a goal was set
+    <!-- mvn -q -T 1 -Pbenchmark,goals -pl verification/benchmark -am clean verify: the same, and beside it everything that a goal was set
          for; some two hours. Figures of an earlier run would stay in the table, so clean. -->
     <profile>
       <id>goals</id>
@@ -651,7 +652,7 @@
         <skipITs>true</skipITs>
       </properties>
     </profile>
-    <!-- mvn -q -Pchaos verify: builds without tests, then runs a campaign of sample-bank/chaos. Needs root. -->
+    <!-- mvn -q -Pchaos verify: builds without tests, then runs a campaign of verification/chaos. Needs root. -->
     <profile>
       <id>chaos</id>
       <properties>

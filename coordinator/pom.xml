@@ -150,8 +150,14 @@
     <!-- The starter's pure parts take part in the simulation. -->
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-participant-rules</artifactId>
+      <artifactId>concordat-participant-core</artifactId>
       <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -180,7 +186,7 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-testing</artifactId>
+      <artifactId>concordat-verification-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -373,7 +379,7 @@
       <id>goals</id>
       <properties>
         <skipITs>false</skipITs>
-        <it.test>*Figures,UndeliveredMemoryTest,SummariesTest</it.test>
+        <it.test>*Benchmark,UndeliveredMemoryTest,SummariesTest</it.test>
         <it.forks>1</it.forks>
         <!-- A million transactions are in the memory of the process that measures. -->
         <it.jvm>-Xms1536m -Xmx1536m -Xmn128m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</it.jvm>

@@ -19,12 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-protocol</artifactId>
-    </dependency>
-    <!-- Only resources: the SQL of the fence table. -->
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-db-migrations</artifactId>
+      <artifactId>concordat-participant-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -276,7 +271,7 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-testing</artifactId>
+      <artifactId>concordat-verification-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -287,29 +282,6 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- One site for what applications use: this and the protocol's types, which it names everywhere. Links between the
-           modules' own sites would lead to addresses where nothing is. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-javadoc-plugin</artifactId>
-        <configuration>
-          <sourcepath>${project.basedir}/src/main/java;${project.basedir}/../protocol/src/main/java</sourcepath>
-          <detectOfflineLinks>false</detectOfflineLinks>
-          <!-- The public API. Other types are public only for the sake of other packages. -->
-          <sourceFileIncludes>
-            <include>dev/concordat/protocol/*.java</include>
-            <include>dev/concordat/participant/*.java</include>
-            <include>dev/concordat/participant/autoconfigure/ConcordatProperties.java</include>
-            <include>dev/concordat/participant/propagation/BranchPropagationInterceptor.java</include>
-            <include>dev/concordat/participant/propagation/BranchPropagationFilter.java</include>
-            <include>dev/concordat/participant/propagation/PropagatingHttpClient.java</include>
-            <include>dev/concordat/participant/propagation/HttpComponentsPropagation.java</include>
-            <include>dev/concordat/participant/propagation/FeignPropagation.java</include>
-            <include>dev/concordat/participant/propagation/OutgoingCalls.java</include>
-            <include>dev/concordat/participant/threads/BranchScopePropagator.java</include>
-          </sourceFileIncludes>
-        </configuration>
-      </plugin>
       <!-- The Hibernate of Spring Boot 4.0, for OldestHibernateTest. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -14,10 +14,6 @@
     <maven.install.skip>true</maven.install.skip>
   </properties>
 
-  <modules>
-    <module>testing</module>
-  </modules>
-
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -29,33 +25,25 @@
   </dependencyManagement>
 
   <profiles>
-    <!-- Everything but what a quick answer has no time for. -->
     <profile>
-      <id>samples</id>
+      <id>all-modules</id>
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
         <module>common</module>
         <module>bank</module>
         <module>transfer</module>
-        <module>stack</module>
         <module>demo</module>
-        <module>bookshop</module>
-        <module>chaos</module>
       </modules>
     </profile>
-    <!-- With what is measured, which no other build needs. -->
     <profile>
       <id>benchmark</id>
       <modules>
         <module>common</module>
         <module>bank</module>
         <module>transfer</module>
-        <module>stack</module>
-        <module>benchmark</module>
-        <module>chaos</module>
       </modules>
     </profile>
-    <!-- Named here, it takes the place of the one above. -->
+    <!-- Switches the default profile off. -->
     <profile>
       <id>quick</id>
     </profile>

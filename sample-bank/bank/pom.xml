@@ -53,7 +53,7 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-testing</artifactId>
+      <artifactId>concordat-verification-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -26,7 +26,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
-      <artifactId>concordat-sample-stack</artifactId>
+      <artifactId>concordat-verification-stack</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>

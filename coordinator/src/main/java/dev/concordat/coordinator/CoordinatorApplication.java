@@ -1,8 +1,8 @@
 package dev.concordat.coordinator;
 
+import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LastResort;
-import dev.concordat.coordinator.shell.Shell;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

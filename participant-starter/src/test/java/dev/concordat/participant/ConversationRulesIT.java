@@ -10,7 +10,7 @@ import dev.concordat.participant.testapp.NotesApplication;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.LocalPostgres;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;

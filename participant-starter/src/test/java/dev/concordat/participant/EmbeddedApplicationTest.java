@@ -3,9 +3,9 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.UUID;

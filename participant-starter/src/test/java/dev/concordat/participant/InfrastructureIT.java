@@ -4,8 +4,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RateLimits;
@@ -96,7 +96,7 @@ class InfrastructureIT {
         sessions.save(created);
         TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
         for (String call : new String[] {"1", "2"}) {
-            BranchBook book = BranchBook.ofCall(new BranchId(call), new ParticipantName("app"));
+            BranchRegistry book = BranchRegistry.ofCall(new BranchId(call), new ParticipantName("app"));
             BranchScope.Binding binding = new BranchScope(id, book, Duration.ofMinutes(1), System::nanoTime).bind();
             try {
                 S session = requireNonNull(sessions.findById(created.getId()));

@@ -2,8 +2,8 @@ package dev.concordat.participant;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.LocalWork;
-import dev.concordat.participant.context.LocalWorks;
+import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.context.LocalWorks;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionSynchronizationManager;

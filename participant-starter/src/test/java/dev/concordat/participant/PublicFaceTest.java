@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.branch.AbortCause;
-import dev.concordat.participant.branch.BranchBook;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.context.BranchScope;
-import dev.concordat.participant.context.LocalWorks;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.LocalWorks;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -32,7 +32,10 @@ class PublicFaceTest {
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
     private final BranchScope scope = new BranchScope(
-            ID, BranchBook.ofInitiator(new ParticipantName("travel"), false), Duration.ofSeconds(20), System::nanoTime);
+            ID,
+            BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
+            Duration.ofSeconds(20),
+            System::nanoTime);
     private final List<Optional<BranchScope>> seen = new ArrayList<>();
     private final BranchScope.Binding binding = scope.bind();
 

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

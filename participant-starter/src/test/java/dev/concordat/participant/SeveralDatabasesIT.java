@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.shop.RefreshableScope;
 import dev.concordat.participant.shop.RunningShop;
 import dev.concordat.participant.shop.Tenants;
@@ -15,9 +15,9 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.LocalPostgres;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -96,7 +96,7 @@ class SeveralDatabasesIT {
     }
 
     /** The carried list of a global transaction, as name and vote. */
-    private static List<String> inScope(TransactionId transaction, BranchBook book, Runnable work) {
+    private static List<String> inScope(TransactionId transaction, BranchRegistry book, Runnable work) {
         BranchScope.Binding binding =
                 new BranchScope(transaction, book, Duration.ofSeconds(60), System::nanoTime).bind();
         try {
@@ -109,8 +109,8 @@ class SeveralDatabasesIT {
                 .toList();
     }
 
-    private static BranchBook called(String branch) {
-        return BranchBook.ofCall(new BranchId(branch), new ParticipantName("shop"));
+    private static BranchRegistry called(String branch) {
+        return BranchRegistry.ofCall(new BranchId(branch), new ParticipantName("shop"));
     }
 
     private static TransactionId transaction() {
@@ -234,7 +234,7 @@ class SeveralDatabasesIT {
         Database unknown = PostgresServer.shared().createDatabase();
         execute(unknown, "create table note (text text)");
         tenants.isOnTheFly(new DriverManagerDataSource(unknown.url(), unknown.user(), unknown.password()));
-        BranchBook book = called("1");
+        BranchRegistry book = called("1");
         try {
             assertThatThrownBy(() -> inScope(transaction(), book, () -> shop.write("tenants", "nowhere")))
                     .isInstanceOf(BranchRefusedException.class)

@@ -3,11 +3,11 @@ package dev.concordat.participant;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.type;
 
-import dev.concordat.participant.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.LocalPostgres;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.config;
 import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Admission;
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.Coordinator;
@@ -12,7 +13,6 @@ import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.VotingRound;
-import dev.concordat.coordinator.runtime.Workload;
 import java.time.Duration;
 import java.time.InstantSource;
 import org.springframework.context.annotation.Bean;
@@ -29,7 +29,7 @@ class RuntimeConfiguration {
     private static final int MAX_UNFINISHED = 2_000_000;
 
     @Bean
-    GroupCommit proposer(ReplicatedLog log, Workload workload) {
+    GroupCommit proposer(ReplicatedLog log, AdmissionLimiter workload) {
         return new GroupCommit(log, task -> Thread.ofVirtual().name("gather").start(task), workload::isOneCallAtMost);
     }
 
@@ -46,7 +46,7 @@ class RuntimeConfiguration {
     }
 
     @Bean
-    DeliveryWatch deliveryWatch(Workload workload, AppliedFeed feed) {
+    DeliveryWatch deliveryWatch(AdmissionLimiter workload, AppliedFeed feed) {
         DeliveryWatch watch = new DeliveryWatch(workload);
         feed.subscribe(watch);
         return watch;
@@ -60,8 +60,8 @@ class RuntimeConfiguration {
     }
 
     @Bean
-    Workload workload() {
-        return new Workload();
+    AdmissionLimiter workload() {
+        return new AdmissionLimiter();
     }
 
     @Bean
@@ -72,7 +72,7 @@ class RuntimeConfiguration {
             CompletionWatch completions,
             InstantSource clock,
             NodeVitals vitals,
-            Workload workload) {
+            AdmissionLimiter workload) {
         return new Coordinator(
                 log, proposer, voting, completions, clock, new Admission(MAX_UNFINISHED, vitals, workload));
     }

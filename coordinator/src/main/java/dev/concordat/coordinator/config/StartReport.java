@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.config;
 
-import dev.concordat.coordinator.unpack.CacheCheck;
+import dev.concordat.coordinator.cli.aot.CacheCheck;
 import java.lang.management.ManagementFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -53,7 +53,7 @@ final class BranchController {
         TransactionId transaction = identifiers.transaction(id);
         BranchSpec spec = intake.accept(request);
         Reply.Accepted accepted =
-                Rejections.accepted(coordinator.enlist(transaction, spec, Askers.enlisting(http, spec)));
+                Rejections.accepted(coordinator.enlist(transaction, spec, Requesters.enlisting(http, spec)));
         Branch branch = accepted.transaction().branches().find(spec.branch());
         if (branch == null) {
             throw new IllegalStateException("the branch just enlisted is not there");

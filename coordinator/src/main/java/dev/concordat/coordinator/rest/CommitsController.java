@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.rest;
 
-import dev.concordat.coordinator.runtime.Asker;
-import dev.concordat.coordinator.runtime.Begun;
-import dev.concordat.coordinator.runtime.Workload;
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
+import dev.concordat.coordinator.runtime.PendingCall;
+import dev.concordat.coordinator.runtime.Requester;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.Callers;
@@ -36,9 +36,9 @@ final class CommitsController {
 
     private final TransactionController transactions;
     private final Parts parts;
-    private final Workload workload;
+    private final AdmissionLimiter workload;
 
-    CommitsController(TransactionController transactions, Parts parts, Workload workload) {
+    CommitsController(TransactionController transactions, Parts parts, AdmissionLimiter workload) {
         this.workload = workload;
         this.transactions = transactions;
         this.parts = parts;
@@ -54,13 +54,13 @@ final class CommitsController {
                     + " the header Concordat-Await the request waits briefly for them.")
     @ApiResponse(responseCode = "200", description = "a result for each commit, in request order")
     CommitsResponse commits(@RequestBody CommitsRequest request, HttpServletRequest http) {
-        List<Begun<GroupedAnswer>> begun = new ArrayList<>();
+        List<PendingCall<GroupedAnswer>> begun = new ArrayList<>();
         for (GroupedCommit commit : request.commits()) {
             begun.add(begin(commit, http, begun.isEmpty()));
         }
         List<Supplier<GroupedAnswer>> answers = new ArrayList<>();
         boolean areThere = true;
-        for (Begun<GroupedAnswer> each : begun) {
+        for (PendingCall<GroupedAnswer> each : begun) {
             GroupedAnswer soon = each.soon();
             answers.add(soon == null ? later(each) : () -> soon);
             areThere &= soon != null;
@@ -73,15 +73,15 @@ final class CommitsController {
     }
 
     /** Few take more than an entry and a wait, and no other decision has to wait for those. */
-    private Supplier<GroupedAnswer> later(Begun<GroupedAnswer> begun) {
+    private Supplier<GroupedAnswer> later(PendingCall<GroupedAnswer> begun) {
         return begun.isUnderWay()
                 ? begun::end
                 : CompletableFuture.supplyAsync(() -> workload.alsoWorkOn(begun::end), THREADS)::join;
     }
 
-    private Begun<GroupedAnswer> begin(GroupedCommit commit, HttpServletRequest http, boolean first) {
+    private PendingCall<GroupedAnswer> begin(GroupedCommit commit, HttpServletRequest http, boolean first) {
         CommitRequest alone = new CommitRequest(null, commit.branches(), "decision");
-        Asker asker = Askers.of(http, commit.traceparent());
+        Requester asker = Requesters.of(http, commit.traceparent());
         return parts.begin(
                 Callers.of(http),
                 first,

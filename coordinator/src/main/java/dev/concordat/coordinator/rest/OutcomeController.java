@@ -72,6 +72,6 @@ final class OutcomeController {
                 identifiers.present(TransactionId.parse(inquiry.transaction())),
                 new BranchId(inquiry.branch()),
                 Boolean.TRUE.equals(inquiry.expired()),
-                Askers.participant(http, named));
+                Requesters.participant(http, named));
     }
 }

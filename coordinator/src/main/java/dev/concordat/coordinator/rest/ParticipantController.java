@@ -126,7 +126,7 @@ final class ParticipantController {
             throw Problem.INVALID_REQUEST.because(
                     "The participant " + name + " is the coordinator itself: choose another name.");
         }
-        Askers.participant(http, participant);
+        Requesters.participant(http, participant);
         return participant;
     }
 }

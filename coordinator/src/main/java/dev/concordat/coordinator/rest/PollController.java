@@ -35,7 +35,7 @@ final class PollController {
                     "For instances that registered with a channel. The timeout is at most PT10S; without one the request only reports results.")
     @ApiResponse(responseCode = "200", description = "the next order, if there is one")
     PollResponse poll(@RequestBody PollRequest request, HttpServletRequest http) {
-        Askers.participant(http, new ParticipantName(request.participant()));
+        Requesters.participant(http, new ParticipantName(request.participant()));
         return polls.poll(request, () -> ClientConnection.isClosed(http));
     }
 }

@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.rest;
 
-import dev.concordat.coordinator.runtime.Asker;
-import dev.concordat.coordinator.runtime.Begun;
 import dev.concordat.coordinator.runtime.CommitOrder;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
+import dev.concordat.coordinator.runtime.PendingCall;
+import dev.concordat.coordinator.runtime.Requester;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
@@ -78,7 +78,8 @@ final class TransactionController {
             @RequestBody(required = false) @Nullable BeginRequest body, HttpServletRequest http) {
         BeginRequest request = body == null ? new BeginRequest(null, null) : body;
         Duration timeout = orDefault(request.timeout());
-        GlobalTransaction begun = Rejections.transaction(coordinator.begin(request.name(), timeout, Askers.of(http)));
+        GlobalTransaction begun =
+                Rejections.transaction(coordinator.begin(request.name(), timeout, Requesters.of(http)));
         return ResponseEntity.created(URI.create("/v1/transactions/" + begun.id()))
                 .body(views.of(begun));
     }
@@ -108,7 +109,7 @@ final class TransactionController {
             @RequestBody(required = false) @Nullable CommitRequest body,
             HttpServletRequest http) {
         CommitRequest request = body == null ? new CommitRequest(null, null, null) : body;
-        return beginCommit(id, request, Askers.of(http), http).end();
+        return beginCommit(id, request, Requesters.of(http), http).end();
     }
 
     /**
@@ -116,14 +117,15 @@ final class TransactionController {
      *
      * @param http the request that it came with, alone or among others
      */
-    Begun<TransactionView> beginCommit(String id, CommitRequest request, Asker asker, HttpServletRequest http) {
+    PendingCall<TransactionView> beginCommit(
+            String id, CommitRequest request, Requester asker, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         // Whoever sends it asks again as long as he likes; by builds before it that takes a wait in the body.
         boolean isWatched = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
         Duration await = isWatched || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
         CommitOrder order =
                 new CommitOrder(transaction, intake.accept(request.branches()), orDefault(request.timeout()), await);
-        Begun<Reply> begun = isWatched
+        PendingCall<Reply> begun = isWatched
                 ? deliveries.watch(transaction, () -> coordinator.beginCommit(order, asker))
                 : coordinator.beginCommit(order, asker);
         return begun.map(reply -> views.of(committed(reply)));
@@ -159,8 +161,8 @@ final class TransactionController {
             HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
         AbortRequest request = body == null ? new AbortRequest(null, null) : body;
-        return views.of(Rejections.transaction(
-                coordinator.abort(transaction, request.reason(), intake.accept(request.branches()), Askers.of(http))));
+        return views.of(Rejections.transaction(coordinator.abort(
+                transaction, request.reason(), intake.accept(request.branches()), Requesters.of(http))));
     }
 
     private Duration orDefault(@Nullable Duration timeout) {

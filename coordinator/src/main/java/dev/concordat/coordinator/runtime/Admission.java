@@ -13,16 +13,16 @@ public final class Admission {
 
     private final int mostUnfinished;
     private final NodeVitals vitals;
-    private final Workload workload;
+    private final AdmissionLimiter workload;
 
     /** @param mostUnfinished transactions under way, beyond which new ones are turned away */
-    public Admission(int mostUnfinished, NodeVitals vitals, Workload workload) {
+    public Admission(int mostUnfinished, NodeVitals vitals, AdmissionLimiter workload) {
         this.mostUnfinished = mostUnfinished;
         this.vitals = vitals;
         this.workload = workload;
     }
 
-    Workload workload() {
+    AdmissionLimiter workload() {
         return workload;
     }
 

@@ -18,22 +18,22 @@ final class CommitFlow {
     }
 
     /** Begins it, and waits for nothing: most commits are one entry, which is on its way then. */
-    Begun<Reply> begin(CommitOrder order) {
+    PendingCall<Reply> begin(CommitOrder order) {
         CommitPlan plan = new CommitPlan(order, System.nanoTime());
         CommitPlan.Step first = plan.start();
         return new Deciding(
                 order, plan, first, first instanceof CommitPlan.Step.Apply apply ? log.begin(apply.command()) : null);
     }
 
-    private final class Deciding implements Begun<Reply> {
+    private final class Deciding implements PendingCall<Reply> {
 
         private final CommitOrder order;
         private final CommitPlan plan;
         private CommitPlan.Step next;
         /** That of the next step, until its reply is taken. */
-        private @Nullable Begun<Reply> entry;
+        private @Nullable PendingCall<Reply> entry;
 
-        private Deciding(CommitOrder order, CommitPlan plan, CommitPlan.Step next, @Nullable Begun<Reply> entry) {
+        private Deciding(CommitOrder order, CommitPlan plan, CommitPlan.Step next, @Nullable PendingCall<Reply> entry) {
             this.order = order;
             this.plan = plan;
             this.next = next;
@@ -66,7 +66,7 @@ final class CommitFlow {
         }
 
         private CommitPlan.Step applied(CommitPlan.Step.Apply apply) {
-            Begun<Reply> begun = entry == null ? log.begin(apply.command()) : entry;
+            PendingCall<Reply> begun = entry == null ? log.begin(apply.command()) : entry;
             entry = null;
             Reply reply;
             try {

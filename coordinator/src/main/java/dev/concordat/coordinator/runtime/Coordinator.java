@@ -36,7 +36,7 @@ public final class Coordinator {
     private final InquiryFlow inquiries;
     private final CompletionWatch completions;
     private final TransactionIds ids;
-    private final Names names;
+    private final OwnerStamping names;
     private final InstantSource clock;
     private final Admission admission;
 
@@ -59,7 +59,7 @@ public final class Coordinator {
         this.inquiries = new InquiryFlow(log, proposer, clock);
         this.completions = completions;
         this.ids = new TransactionIds(clock);
-        this.names = new Names(log);
+        this.names = new OwnerStamping(log);
         this.clock = clock;
         this.admission = admission;
     }
@@ -70,7 +70,7 @@ public final class Coordinator {
      * @param timeout until its deadline, cut to the cluster's {@code max-lifetime}
      * @throws RestoredException if nothing can be begun yet after a restore
      */
-    public Reply begin(@Nullable String name, Duration timeout, Asker asker) {
+    public Reply begin(@Nullable String name, Duration timeout, Requester asker) {
         TransactionId id = ids.next();
         admission.admit(id, log.applied());
         if (log.applied().isLost(id)) {
@@ -84,7 +84,7 @@ public final class Coordinator {
      *
      * @throws LevelTooLowException if the branch is held by an instance, and not every node can read that
      */
-    public Reply enlist(TransactionId id, BranchSpec branch, Asker asker) {
+    public Reply enlist(TransactionId id, BranchSpec branch, Requester asker) {
         requireLevelFor(List.of(branch));
         return names.answer(asker, (owner, operator) -> log.apply(new Command.Enlist(id, branch, owner)));
     }
@@ -95,7 +95,7 @@ public final class Coordinator {
      * @return {@link Reply.Accepted} with whatever was decided, commit or abort, or a rejection
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
-    public Reply commit(CommitOrder order, Asker asker) {
+    public Reply commit(CommitOrder order, Requester asker) {
         return beginCommit(order, asker).end();
     }
 
@@ -104,7 +104,7 @@ public final class Coordinator {
      *
      * @throws RuntimeException as {@link #commit}, if it cannot even begin; whatever else it throws comes with its end
      */
-    public Begun<Reply> beginCommit(CommitOrder order, Asker asker) {
+    public PendingCall<Reply> beginCommit(CommitOrder order, Requester asker) {
         requireLevelFor(order.branches());
         admission.admit(order.id(), log.applied());
         // Whether its name may be written, a node that has just started has to ask the others.
@@ -113,17 +113,17 @@ public final class Coordinator {
                 order, asker, settled ? commits.begin(orderOf(order, asker.principal(), null, asker)) : null);
     }
 
-    private CommitOrder orderOf(CommitOrder order, @Nullable String owner, @Nullable String operator, Asker asker) {
+    private CommitOrder orderOf(CommitOrder order, @Nullable String owner, @Nullable String operator, Requester asker) {
         return order.of(owner, operator, writable(asker.trace()));
     }
 
-    private final class CommitCall implements Begun<Reply> {
+    private final class CommitCall implements PendingCall<Reply> {
 
         private final CommitOrder order;
-        private final Asker asker;
-        private final @Nullable Begun<Reply> inOwnName;
+        private final Requester asker;
+        private final @Nullable PendingCall<Reply> inOwnName;
 
-        private CommitCall(CommitOrder order, Asker asker, @Nullable Begun<Reply> inOwnName) {
+        private CommitCall(CommitOrder order, Requester asker, @Nullable PendingCall<Reply> inOwnName) {
             this.order = order;
             this.asker = asker;
             this.inOwnName = inOwnName;
@@ -132,13 +132,14 @@ public final class Coordinator {
         @Override
         public @Nullable Reply soon() {
             Reply reply = inOwnName == null ? null : inOwnName.soon();
-            boolean isOver = reply != null && order.awaitCompletion().isZero() && !Names.isForOperator(reply, asker);
+            boolean isOver =
+                    reply != null && order.awaitCompletion().isZero() && !OwnerStamping.isForOperator(reply, asker);
             return isOver ? reply : null;
         }
 
         @Override
         public Reply end() {
-            Names.Call whole = (owner, operator) ->
+            OwnerStamping.Call whole = (owner, operator) ->
                     commits.begin(orderOf(order, owner, operator, asker)).end();
             return completed(
                     order,
@@ -166,7 +167,7 @@ public final class Coordinator {
      * @param text the caller's reason, for the timeline
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
-    public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Asker asker) {
+    public Reply abort(TransactionId id, @Nullable String text, List<BranchSpec> branches, Requester asker) {
         requireLevelFor(branches);
         admission.admitAbort(id, log.applied());
         @Nullable String owner = asker.operator() == null ? names.writable(asker.principal()) : null;

@@ -26,15 +26,15 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeliveryWatch implements AppliedListener {
 
-    private final Workload workload;
+    private final AdmissionLimiter workload;
     private final long longest;
     private final Map<TransactionId, CompletableFuture<Decided>> watched = new ConcurrentHashMap<>();
 
-    public DeliveryWatch(Workload workload) {
+    public DeliveryWatch(AdmissionLimiter workload) {
         this(workload, AwaitHeader.LONGEST);
     }
 
-    DeliveryWatch(Workload workload, Duration longest) {
+    DeliveryWatch(AdmissionLimiter workload, Duration longest) {
         this.workload = workload;
         this.longest = longest.toNanos();
     }
@@ -44,7 +44,7 @@ public final class DeliveryWatch implements AppliedListener {
      *
      * @param commit begins it; what it throws is thrown
      */
-    public Begun<Reply> watch(TransactionId id, Supplier<Begun<Reply>> commit) {
+    public PendingCall<Reply> watch(TransactionId id, Supplier<PendingCall<Reply>> commit) {
         long until = System.nanoTime() + longest;
         // Before it is decided: participants may be faster than the thread of the caller.
         CompletableFuture<Decided> end = watched.computeIfAbsent(id, fresh -> new CompletableFuture<>());
@@ -96,15 +96,15 @@ public final class DeliveryWatch implements AppliedListener {
     @Override
     public void notLeading() {}
 
-    private final class Watched implements Begun<Reply> {
+    private final class Watched implements PendingCall<Reply> {
 
         private final TransactionId id;
-        private final Begun<Reply> commit;
+        private final PendingCall<Reply> commit;
         private final CompletableFuture<Decided> end;
         private final long until;
         private @Nullable Reply decided;
 
-        private Watched(TransactionId id, Begun<Reply> commit, CompletableFuture<Decided> end, long until) {
+        private Watched(TransactionId id, PendingCall<Reply> commit, CompletableFuture<Decided> end, long until) {
             this.id = id;
             this.commit = commit;
             this.end = end;

@@ -42,11 +42,11 @@ public final class LogAccess {
     }
 
     /** The same without waiting. */
-    Begun<Reply> begin(Command command) {
+    PendingCall<Reply> begin(Command command) {
         return new Submitted(command, proposer.submit(command), new RetryPlan(System.nanoTime(), patience));
     }
 
-    private final class Submitted implements Begun<Reply> {
+    private final class Submitted implements PendingCall<Reply> {
 
         private final Command command;
         private final RetryPlan plan;

@@ -25,6 +25,8 @@ public final class ClientTls extends JSSEImplementation {
     }
 
     private static TrustManager told(TrustManager trust) {
-        return trust instanceof X509ExtendedTrustManager authority ? new ToldTrust(authority, null, "a client") : trust;
+        return trust instanceof X509ExtendedTrustManager authority
+                ? new LoggingTrustManager(authority, null, "a client")
+                : trust;
     }
 }

@@ -112,7 +112,7 @@ public final class LiveBundle implements Supplier<SSLContext> {
             throws BundleFault, GeneralSecurityException {
         OwnCertificate own = requireOwn(bundle, name);
         requireAuthority(bundle, name, "would be a member");
-        ToldTrust trust = new ToldTrust(authority(bundle), memberName, "a member");
+        LoggingTrustManager trust = new LoggingTrustManager(authority(bundle), memberName, "a member");
         trust.requireAccepted(own);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(bundle.getManagers().getKeyManagers(), new TrustManager[] {trust}, null);

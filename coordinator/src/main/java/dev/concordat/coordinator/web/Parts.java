@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.web;
 
-import dev.concordat.coordinator.runtime.Begun;
+import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.protocol.GroupedAnswer;
@@ -30,8 +30,8 @@ public final class Parts {
      * @param part begins it
      * @return what it is answered; throws nothing
      */
-    public Begun<GroupedAnswer> begin(
-            Caller caller, boolean counted, TransactionId id, Supplier<? extends Begun<?>> part) {
+    public PendingCall<GroupedAnswer> begin(
+            Caller caller, boolean counted, TransactionId id, Supplier<? extends PendingCall<?>> part) {
         try {
             if (!counted) {
                 Callers.admit(caller, limit);
@@ -42,7 +42,7 @@ public final class Parts {
         }
     }
 
-    private record Failed(RuntimeException why) implements Begun<Object> {
+    private record Failed(RuntimeException why) implements PendingCall<Object> {
 
         @Override
         public Object soon() {
@@ -55,12 +55,12 @@ public final class Parts {
         }
     }
 
-    private final class Part implements Begun<GroupedAnswer> {
+    private final class Part implements PendingCall<GroupedAnswer> {
 
         private final TransactionId id;
-        private final Begun<?> begun;
+        private final PendingCall<?> begun;
 
-        private Part(TransactionId id, Begun<?> begun) {
+        private Part(TransactionId id, PendingCall<?> begun) {
             this.id = id;
             this.begun = begun;
         }

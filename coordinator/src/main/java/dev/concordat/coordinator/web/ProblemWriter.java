@@ -21,7 +21,7 @@ final class ProblemWriter {
     private static final Pattern TRANSACTION_IN_PATH =
             Pattern.compile("/v1/transactions/([0-9A-Za-z]{" + TransactionId.LENGTH + "})(/.*)?");
 
-    private static final Crowd CROWD = new Crowd();
+    private static final RetryAfterPolicy CROWD = new RetryAfterPolicy();
 
     private final JsonMapper mapper;
     private final HistoryLink link;

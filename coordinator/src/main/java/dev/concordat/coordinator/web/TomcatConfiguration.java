@@ -18,8 +18,8 @@ class TomcatConfiguration {
                     host.setErrorReportValveClass(ProblemReportValve.class.getName());
                 }
             });
-            factory.setProtocol(KeepingProtocol.class.getName());
-            factory.addEngineValves(new KeepingValve(), new ClientConnection.Valve());
+            factory.setProtocol(KeepAliveProtocol.class.getName());
+            factory.addEngineValves(new KeepAliveValve(), new ClientConnection.Valve());
         };
     }
 }

@@ -7,13 +7,13 @@ import dev.concordat.coordinator.log.FakeLog;
 import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Admission;
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.GroupCommit;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.UnavailableException;
-import dev.concordat.coordinator.runtime.Workload;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -46,7 +46,7 @@ class NodeStartTest {
                 },
                 new CompletionWatch(log::applied),
                 clock,
-                new Admission(100, new NodeVitals(), new Workload()));
+                new Admission(100, new NodeVitals(), new AdmissionLimiter()));
         return new NodeStart(
                 new NodeAddress("n1", null, "localhost", false),
                 unavailable,

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
-import dev.concordat.testing.Spelling;
+import dev.concordat.verification.support.Spelling;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

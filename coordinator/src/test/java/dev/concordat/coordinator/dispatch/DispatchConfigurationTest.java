@@ -5,13 +5,13 @@ import static dev.concordat.coordinator.dispatch.FakeCore.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.Circuit;
 import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.RoundResult;
 import dev.concordat.coordinator.runtime.VotingRound;
-import dev.concordat.coordinator.runtime.Workload;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -46,7 +46,7 @@ class DispatchConfigurationTest {
                 DispatchSettings.DEFAULT,
                 clock,
                 new CompletionWatch(core),
-                new DeliveryWatch(new Workload()),
+                new DeliveryWatch(new AdmissionLimiter()),
                 feed);
         try (dispatcher) {
             core.commit(prepared("1", "bank-a"));

@@ -8,10 +8,10 @@ import static org.mockito.ArgumentMatchers.anyLong;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.coordinator.runtime.Begun;
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
+import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Proposer;
-import dev.concordat.coordinator.runtime.Workload;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committed;
@@ -46,7 +46,7 @@ class DispatcherTest {
     private final Circuits circuits = new Circuits(CircuitSettings.DEFAULT, clock);
     private final AtomicInteger plans = new AtomicInteger();
     private final AtomicBoolean awaited = new AtomicBoolean();
-    private final DeliveryWatch watch = new DeliveryWatch(new Workload());
+    private final DeliveryWatch watch = new DeliveryWatch(new AdmissionLimiter());
     private volatile int brokenPlan;
     private final Dispatcher dispatcher = new Dispatcher(this::plan, gateway, core, awaited::get, watch, clock, SOON);
 
@@ -283,7 +283,7 @@ class DispatcherTest {
 
     /** As its caller is told who waits until it is carried out. */
     private Reply watched(TransactionId id, BranchSpec... branches) {
-        return watch.watch(id, () -> new Begun<>() {
+        return watch.watch(id, () -> new PendingCall<>() {
                     @Override
                     public Reply soon() {
                         return core.apply(new Command.DecideCommit(id, List.of(branches)));

@@ -15,7 +15,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import dev.concordat.testing.Figures;
+import dev.concordat.verification.support.Figures;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.InstantSource;

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.Ports;
-import dev.concordat.testing.UnpackedJar;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class HandbookTest {
 
     private static final Path DOCS = Path.of("..", "docs");
-    private static final Path STARTER = Path.of("..", "participant-starter", "src", "main", "java");
+    private static final Path STARTER = Path.of("..", "participant-starter", "core", "src", "main", "java");
     private static final Pattern PROBLEM_OF_A_SERVICE = Pattern.compile("new Problem\\(\\s*[^,]+,\\s*\"([a-z-]+)\"");
     private static final Pattern LINK = Pattern.compile("(?<!`)\\]\\(([^)\\s]+)\\)");
 

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.history;
 
-import dev.concordat.testing.Database;
+import dev.concordat.verification.support.Database;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.testing.GeneratedTable;
+import dev.concordat.verification.support.GeneratedTable;
 import io.micrometer.common.docs.KeyName;
 import java.io.IOException;
 import java.nio.file.Files;

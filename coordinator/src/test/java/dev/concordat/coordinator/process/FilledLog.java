@@ -8,7 +8,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

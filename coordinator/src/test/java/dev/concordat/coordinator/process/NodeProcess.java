@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.ClosedPort;
-import dev.concordat.testing.Ports;
-import dev.concordat.testing.UnpackedJar;
+import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

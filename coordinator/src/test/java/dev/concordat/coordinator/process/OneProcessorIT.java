@@ -2,13 +2,13 @@ package dev.concordat.coordinator.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.testing.Jcmd;
+import dev.concordat.verification.support.Jcmd;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node as in a container with a limit of one processor. {@link MillionFigures} measures what its callers notice. */
+/** A node as in a container with a limit of one processor. {@link MillionBenchmark} measures what its callers notice. */
 class OneProcessorIT {
 
     @Test

@@ -3,8 +3,8 @@ package dev.concordat.coordinator.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.testing.Ports;
-import dev.concordat.testing.UnpackedJar;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.UnpackedJar;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.process;
 
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.coordinator.transaction.CoordinatorState;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

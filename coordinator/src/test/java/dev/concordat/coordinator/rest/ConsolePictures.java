@@ -7,7 +7,7 @@ import com.microsoft.playwright.Page;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.concordat.coordinator.rest.ConsoleBrowser.View;
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import dev.concordat.coordinator.fuzz.Fuzz;
 import dev.concordat.coordinator.fuzz.RawHttp;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.rest.RunningNode.Answer;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.LocalPostgres;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;

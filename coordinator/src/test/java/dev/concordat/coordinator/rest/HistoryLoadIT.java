@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.disk.TestDisk;
 import dev.concordat.coordinator.rest.RunningNode.Answer;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.LocalPostgres;
-import dev.concordat.testing.Ports;
-import dev.concordat.testing.PostgresSite;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.PostgresSite;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import dev.concordat.coordinator.fuzz.Fuzz;
 import dev.concordat.coordinator.fuzz.HostileTexts;
 import dev.concordat.coordinator.fuzz.JsonMutator;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.io.ByteArrayOutputStream;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
 import java.net.http.HttpHeaders;
 import java.nio.file.Files;

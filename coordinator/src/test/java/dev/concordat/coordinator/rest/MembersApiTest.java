@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Queue;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.log.BackupCodec;
-import dev.concordat.coordinator.shell.Shell;
 import dev.concordat.protocol.TransactionId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

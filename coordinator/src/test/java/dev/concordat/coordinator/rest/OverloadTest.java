@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.process.KeptConnection;
-import dev.concordat.coordinator.runtime.Workload;
-import dev.concordat.coordinator.web.Turns;
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
+import dev.concordat.coordinator.web.ThrottleSchedule;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -76,7 +76,7 @@ class OverloadTest {
             }
 
             double seconds = (System.nanoTime() - begin) / 1e9;
-            assertThat(all).isGreaterThan(100).isLessThan((int) (2 * Turns.PER_SECOND * (1 + seconds)));
+            assertThat(all).isGreaterThan(100).isLessThan((int) (2 * ThrottleSchedule.PER_SECOND * (1 + seconds)));
         }
     }
 
@@ -95,7 +95,7 @@ class OverloadTest {
             Awaitility.await().during(Duration.ofMillis(500)).until(() -> {
                 int entered = fill(node.workload());
                 node.workload().leave(entered);
-                return entered == 2 * Workload.MOST_OF_ONE;
+                return entered == 2 * AdmissionLimiter.MOST_OF_ONE;
             });
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(201);
         }
@@ -121,7 +121,7 @@ class OverloadTest {
             assertThat(node.post("/v1/transactions/" + id + "/branches", branch).status())
                     .isEqualTo(201);
             String commits = "{\"commits\":[{\"transaction\":\"" + id + "\",\"branches\":[]}]"
-                    + " ".repeat(Workload.MOST_OF_ONE * 1_024) + "}";
+                    + " ".repeat(AdmissionLimiter.MOST_OF_ONE * 1_024) + "}";
             CompletableFuture<Integer> group = CompletableFuture.supplyAsync(
                     () -> node.post("/v1/commits", commits).status());
             assertThat(asked.await(1, TimeUnit.MINUTES)).isTrue();
@@ -129,7 +129,7 @@ class OverloadTest {
             Awaitility.await().until(() -> {
                 int entered = fill(node.workload());
                 node.workload().leave(entered);
-                return entered == 2 * Workload.MOST_OF_ONE;
+                return entered == 2 * AdmissionLimiter.MOST_OF_ONE;
             });
             over.countDown();
 
@@ -151,7 +151,7 @@ class OverloadTest {
         return refused;
     }
 
-    private static int fill(Workload workload) {
+    private static int fill(AdmissionLimiter workload) {
         int entered = 0;
         while (workload.enter()) {
             entered++;

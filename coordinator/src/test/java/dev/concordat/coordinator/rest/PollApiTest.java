@@ -7,7 +7,7 @@ import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -2,9 +2,9 @@ package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.CoordinatorApplication;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;
-import dev.concordat.coordinator.runtime.Workload;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
@@ -136,8 +136,8 @@ final class RunningNode implements AutoCloseable {
         return acts;
     }
 
-    Workload workload() {
-        return context.getBean(Workload.class);
+    AdmissionLimiter workload() {
+        return context.getBean(AdmissionLimiter.class);
     }
 
     int port() {

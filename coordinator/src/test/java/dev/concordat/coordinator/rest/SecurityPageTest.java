@@ -3,7 +3,7 @@ package dev.concordat.coordinator.rest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

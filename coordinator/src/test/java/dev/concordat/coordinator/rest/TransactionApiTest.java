@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

@@ -54,7 +54,7 @@ class CommitFlowTest {
 
         @Test
         void aListWithoutAnythingToCommitNeedsAnEntryOnceTheTransactionWasAborted() {
-            fixture.coordinator.abort(id, null, List.of(), Asker.NOBODY);
+            fixture.coordinator.abort(id, null, List.of(), Requester.NOBODY);
 
             Reply reply = fixture.commit(id, branch("1", Vote.READ_ONLY));
 
@@ -86,7 +86,7 @@ class CommitFlowTest {
         @Test
         void anEnlistedBranchIsAskedToo() {
             TransactionId begun = begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(begun, branch("1", null), Asker.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
 
             Reply reply = fixture.commit(begun, branch("2", Vote.PREPARED));
 
@@ -97,8 +97,8 @@ class CommitFlowTest {
         @Test
         void aBranchEnlistedDuringTheRoundIsAskedInAnother() {
             TransactionId begun = begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(begun, branch("1", null), Asker.NOBODY);
-            fixture.voting.during = () -> fixture.coordinator.enlist(begun, branch("2", null), Asker.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
+            fixture.voting.during = () -> fixture.coordinator.enlist(begun, branch("2", null), Requester.NOBODY);
 
             Reply reply = fixture.commit(begun);
 
@@ -135,11 +135,12 @@ class CommitFlowTest {
         @Test
         void aRefusalAbortsEvenIfTheBranchWasEnlistedAsPreparedMeanwhile() {
             TransactionId begun = begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(begun, branch("1", null), Asker.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
             TreeMap<BranchId, Vote> votes = new TreeMap<>();
             votes.put(new BranchId("1"), Vote.REFUSED);
             fixture.voting.next = new RoundResult.Failed(AbortReason.VOTE_REFUSED, "no", votes);
-            fixture.voting.during = () -> fixture.coordinator.enlist(begun, branch("1", Vote.PREPARED), Asker.NOBODY);
+            fixture.voting.during =
+                    () -> fixture.coordinator.enlist(begun, branch("1", Vote.PREPARED), Requester.NOBODY);
 
             assertThat(decided(fixture.commit(begun)).decision()).isEqualTo(Decision.ABORT);
         }
@@ -147,7 +148,7 @@ class CommitFlowTest {
         @Test
         void aRoundIsBoundByTheDeadlineAndBlamedOnIt() {
             TransactionId begun = begin(Duration.ofSeconds(2));
-            fixture.coordinator.enlist(begun, branch("1", null), Asker.NOBODY);
+            fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
             fixture.voting.next = new RoundResult.Failed(AbortReason.PREPARE_TIMEOUT, "slow", new TreeMap<>());
 
             Reply reply = fixture.commit(begun);
@@ -237,14 +238,14 @@ class CommitFlowTest {
     @Nested
     class BegunBesideOthers {
 
-        private Begun<Reply> begin(TransactionId of, BranchSpec... branches) {
+        private PendingCall<Reply> begin(TransactionId of, BranchSpec... branches) {
             return fixture.coordinator.beginCommit(
-                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Asker.NOBODY);
+                    new CommitOrder(of, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.NOBODY);
         }
 
         @Test
         void oneWithAllVotesIsOverWithItsEntry() {
-            Begun<Reply> begun = begin(id, branch("1", Vote.PREPARED));
+            PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
             Reply soon = Objects.requireNonNull(begun.soon());
 
             assertThat(decided(soon).status()).isEqualTo(Status.COMMITTING);
@@ -255,8 +256,8 @@ class CommitFlowTest {
         @Test
         void votesAreAskedForInTheEnd() {
             TransactionId silent = CommitFlowTest.this.begin(Duration.ofMinutes(1));
-            fixture.coordinator.enlist(silent, branch("1", null), Asker.NOBODY);
-            Begun<Reply> begun = begin(silent, branch("2", Vote.PREPARED));
+            fixture.coordinator.enlist(silent, branch("1", null), Requester.NOBODY);
+            PendingCall<Reply> begun = begin(silent, branch("2", Vote.PREPARED));
 
             assertThat(begun.soon()).isNull();
             assertThat(fixture.voting.asked).isEmpty();
@@ -265,7 +266,7 @@ class CommitFlowTest {
 
         @Test
         void aStateIsReadInTheEnd() {
-            Begun<Reply> begun = begin(id, branch("1", Vote.READ_ONLY));
+            PendingCall<Reply> begun = begin(id, branch("1", Vote.READ_ONLY));
 
             assertThat(begun.soon()).isNull();
             assertThat(decided(begun.end()).status()).isEqualTo(Status.COMMITTED);
@@ -275,7 +276,7 @@ class CommitFlowTest {
         @Test
         void whatItsEntryLeftOpenStaysOpenInTheEnd() {
             fixture.log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
-            Begun<Reply> begun = begin(id, branch("1", Vote.PREPARED));
+            PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
 
             assertThat(begun.soon()).isNull();
             fixture.log.stepDown();
@@ -285,7 +286,7 @@ class CommitFlowTest {
         @Test
         void aLeaderIsWaitedForInTheEnd() {
             fixture.log.stepDown();
-            Begun<Reply> begun = begin(id, branch("1", Vote.PREPARED));
+            PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
 
             assertThat(begun.soon()).isNull();
             assertThatThrownBy(begun::end).isInstanceOf(UnavailableException.class);
@@ -298,7 +299,7 @@ class CommitFlowTest {
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));
 
         Reply again = fixture.coordinator.commit(
-                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Asker.NOBODY);
+                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5)), Requester.NOBODY);
 
         assertThat(decided(decision).status()).isEqualTo(Status.COMMITTING);
         assertThat(decided(again)).isInstanceOf(Committed.class);
@@ -307,16 +308,16 @@ class CommitFlowTest {
     @Test
     @Timeout(20)
     void anAbortIsAnsweredAtOnceWhoeverHasToBeTold() {
-        fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Asker.NOBODY);
+        fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Requester.NOBODY);
 
         Reply reply = fixture.coordinator.commit(
-                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Asker.NOBODY);
+                new CommitOrder(id, List.of(), Duration.ofSeconds(1), Duration.ofMinutes(5)), Requester.NOBODY);
 
         assertThat(decided(reply).status()).isEqualTo(Status.ABORTING);
     }
 
     private TransactionId begin(Duration timeout) {
-        return fixture.coordinator.begin("test", timeout, Asker.NOBODY) instanceof Reply.Accepted accepted
+        return fixture.coordinator.begin("test", timeout, Requester.NOBODY) instanceof Reply.Accepted accepted
                 ? accepted.transaction().id()
                 : id;
     }

@@ -40,12 +40,12 @@ class CoordinatorTest {
                 fixture.voting,
                 fixture.completions,
                 fixture.clock,
-                new Admission(2, vitals, new Workload()));
+                new Admission(2, vitals, new AdmissionLimiter()));
         private final TransactionId first = begun();
         private final TransactionId second = begun();
 
         private TransactionId begun() {
-            return coordinator.begin(null, Duration.ofMinutes(1), Asker.NOBODY) instanceof Reply.Accepted accepted
+            return coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY) instanceof Reply.Accepted accepted
                     ? accepted.transaction().id()
                     : fixture.id();
         }
@@ -56,10 +56,11 @@ class CoordinatorTest {
             CommitOrder order =
                     new CommitOrder(other, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
-            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Asker.NOBODY))
+            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
                     .isInstanceOf(OverloadedException.class);
-            assertThatThrownBy(() -> coordinator.commit(order, Asker.NOBODY)).isInstanceOf(OverloadedException.class);
-            assertThatThrownBy(() -> coordinator.abort(other, null, List.of(), Asker.NOBODY))
+            assertThatThrownBy(() -> coordinator.commit(order, Requester.NOBODY))
+                    .isInstanceOf(OverloadedException.class);
+            assertThatThrownBy(() -> coordinator.abort(other, null, List.of(), Requester.NOBODY))
                     .isInstanceOf(OverloadedException.class);
         }
 
@@ -68,9 +69,9 @@ class CoordinatorTest {
             CommitOrder order =
                     new CommitOrder(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
-            assertThat(decided(coordinator.commit(order, Asker.NOBODY)).decision())
+            assertThat(decided(coordinator.commit(order, Requester.NOBODY)).decision())
                     .isEqualTo(Decision.COMMIT);
-            assertThat(decided(coordinator.abort(second, null, List.of(), Asker.NOBODY))
+            assertThat(decided(coordinator.abort(second, null, List.of(), Requester.NOBODY))
                             .decision())
                     .isEqualTo(Decision.ABORT);
         }
@@ -78,35 +79,35 @@ class CoordinatorTest {
         @Test
         void whereMemoryIsShortOnlyWhatIsKnownIsTaken() {
             vitals.heap(new NodeVitals.Heap(1, 2, true));
-            coordinator.abort(first, null, List.of(), Asker.NOBODY);
+            coordinator.abort(first, null, List.of(), Requester.NOBODY);
 
-            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Asker.NOBODY))
+            assertThatThrownBy(() -> coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
                     .isInstanceOf(NoRoomException.class)
                     .hasMessageContaining("-Xmx");
-            assertThat(decided(coordinator.abort(second, null, List.of(), Asker.NOBODY))
+            assertThat(decided(coordinator.abort(second, null, List.of(), Requester.NOBODY))
                             .decision())
                     .isEqualTo(Decision.ABORT);
         }
 
         @Test
         void whereMemoryIsShortLocksAreFreedUntilHalfOfTheReserveIsUsed() {
-            coordinator.abort(first, null, List.of(), Asker.NOBODY);
+            coordinator.abort(first, null, List.of(), Requester.NOBODY);
             vitals.heap(new NodeVitals.Heap(50, 100, true));
 
-            assertThat(decided(coordinator.abort(fixture.id(), null, List.of(), Asker.NOBODY))
+            assertThat(decided(coordinator.abort(fixture.id(), null, List.of(), Requester.NOBODY))
                             .decision())
                     .isEqualTo(Decision.ABORT);
 
             vitals.heap(new NodeVitals.Heap(49, 100, true));
-            assertThatThrownBy(() -> coordinator.abort(fixture.id(), null, List.of(), Asker.NOBODY))
+            assertThatThrownBy(() -> coordinator.abort(fixture.id(), null, List.of(), Requester.NOBODY))
                     .isInstanceOf(NoRoomException.class);
         }
 
         @Test
         void whatHasEndedLeavesRoom() {
-            coordinator.abort(first, null, List.of(), Asker.NOBODY);
+            coordinator.abort(first, null, List.of(), Requester.NOBODY);
 
-            assertThat(coordinator.begin(null, Duration.ofMinutes(1), Asker.NOBODY))
+            assertThat(coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
                     .isInstanceOf(Reply.Accepted.class);
         }
     }
@@ -155,7 +156,8 @@ class CoordinatorTest {
         AtomicReference<Reply> answer = new AtomicReference<>();
         CommitOrder order =
                 new CommitOrder(id, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ofMinutes(5));
-        Thread waiting = Thread.ofVirtual().start(() -> answer.set(fixture.coordinator.commit(order, Asker.NOBODY)));
+        Thread waiting =
+                Thread.ofVirtual().start(() -> answer.set(fixture.coordinator.commit(order, Requester.NOBODY)));
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
 
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));

@@ -34,7 +34,7 @@ class InquiryFlowTest {
 
     @Test
     void anExpiredInquiryDoesNotAbortAnActiveTransaction() {
-        fixture.coordinator.begin(null, Duration.ofMinutes(1), Asker.NOBODY);
+        fixture.coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY);
         TransactionId active = fixture.log.applied().table().byId().firstKey();
 
         assertThat(ask(active, "1", true)).isEqualTo(Outcome.PENDING);

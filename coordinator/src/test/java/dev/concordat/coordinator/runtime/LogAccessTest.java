@@ -59,8 +59,8 @@ class LogAccessTest {
         CompletableFuture<Reply> answer = new CompletableFuture<>();
         LogAccess access = over(answer, PATIENCE);
 
-        Begun<Reply> first = access.begin(COMMAND);
-        Begun<Reply> second = access.begin(COMMAND);
+        PendingCall<Reply> first = access.begin(COMMAND);
+        PendingCall<Reply> second = access.begin(COMMAND);
         assertThat(attempts).hasValue(2);
 
         answer.complete(new Reply.Noted());

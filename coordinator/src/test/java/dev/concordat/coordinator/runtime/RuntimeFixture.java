@@ -37,7 +37,7 @@ final class RuntimeFixture {
     final CompletionWatch completions = new CompletionWatch(log::applied);
     final ScriptedVoting voting = new ScriptedVoting();
     final Coordinator coordinator = new Coordinator(
-            access, proposer, voting, completions, clock, new Admission(100, new NodeVitals(), new Workload()));
+            access, proposer, voting, completions, clock, new Admission(100, new NodeVitals(), new AdmissionLimiter()));
 
     RuntimeFixture() {
         feed.subscribe(completions);
@@ -64,7 +64,7 @@ final class RuntimeFixture {
 
     Reply commit(TransactionId id, BranchSpec... branches) {
         return coordinator.commit(
-                new CommitOrder(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Asker.NOBODY);
+                new CommitOrder(id, List.of(branches), Duration.ofSeconds(5), Duration.ZERO), Requester.NOBODY);
     }
 
     static Decided decided(Reply reply) {

@@ -3,10 +3,10 @@ package dev.concordat.coordinator.simulation;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.branch.Conclusion;
-import dev.concordat.participant.initiator.CompletionPlan;
-import dev.concordat.participant.request.CommitReply;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.initiator.CompletionPlan;
+import dev.concordat.participant.internal.request.CommitReply;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
@@ -67,7 +67,7 @@ final class Caller {
     private final long budget;
     private final int account;
     private final long amount;
-    private final BranchBook book;
+    private final BranchRegistry book;
     private final List<BranchId> given = new ArrayList<>();
     private final List<BranchSpec> enlisted = new ArrayList<>();
     private final Service.@Nullable Instance[] heldAt = new Service.Instance[Network.SERVICES];
@@ -91,7 +91,7 @@ final class Caller {
         this.account = (int) world.between(0, world.accounts);
         this.amount = kind == Kind.READ_ONLY ? 0 : world.between(1, 9);
         this.heldCalls = isHeld() ? 2 * (int) world.between(1, 4) : 0;
-        this.book = BranchBook.ofInitiator(SELF, world.is(Mutation.LEAVES_A_LOST_CALL_OUT));
+        this.book = BranchRegistry.ofInitiator(SELF, world.is(Mutation.LEAVES_A_LOST_CALL_OUT));
     }
 
     private boolean isAlive() {
@@ -101,7 +101,7 @@ final class Caller {
     private boolean diesAt(CrashPoint point) {
         if (alive && world.faults.crashes()) {
             world.coverage.crashed(point);
-            world.saw(Sight.CALLER_CRASHED);
+            world.saw(CoverageGoal.CALLER_CRASHED);
             world.tell(id, () -> "the caller dies at " + point);
             alive = false;
         }
@@ -199,14 +199,14 @@ final class Caller {
                 task.id(), task.branch(), task.account(), task.delta(), task.audits(), false, false, left);
         world.network.send(Network.CALLERS, instance.place(), () -> {
             if (instance.isUp()) {
-                instance.work(same, ignored -> world.saw(Sight.WENT_ASTRAY));
+                instance.work(same, ignored -> world.saw(CoverageGoal.WENT_ASTRAY));
             }
         });
     }
 
     private void lost(int service, BranchId branch, ParticipantName participant) {
         if (alive) {
-            world.saw(Sight.CALL_LOST);
+            world.saw(CoverageGoal.CALL_LOST);
             works = false;
             book.lost(branch, participant, "no answer");
             enlist(service, branch, participant, null);
@@ -270,7 +270,7 @@ final class Caller {
         Service.Instance before = heldAt[service];
         Service.Instance instance = before == null || world.oneIn(8) ? target.anyInstance() : before;
         if (before != null && instance != before) {
-            world.saw(Sight.HELD_CALL_ELSEWHERE);
+            world.saw(CoverageGoal.HELD_CALL_ELSEWHERE);
         }
         heldAt[service] = instance;
         long left = Math.max(1, deadline - world.agenda.now());

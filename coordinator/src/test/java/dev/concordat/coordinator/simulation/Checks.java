@@ -21,8 +21,8 @@ import dev.concordat.coordinator.transaction.StepChecks;
 import dev.concordat.coordinator.transaction.Transition;
 import dev.concordat.coordinator.transaction.Violated;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.FenceKind;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
@@ -158,37 +158,37 @@ final class Checks {
     private void see(CoordinatorState before, Command command, Transition step) {
         for (Effect effect : step.effects()) {
             if (effect instanceof Effect.Forgotten) {
-                world.saw(Sight.FORGOTTEN);
+                world.saw(CoverageGoal.FORGOTTEN);
             }
         }
         if (step.state().table().summaries().size() > before.table().summaries().size()) {
-            world.saw(Sight.SUMMARIZED);
+            world.saw(CoverageGoal.SUMMARIZED);
         }
         if (command instanceof Command.Resolve && step.reply() instanceof Reply.Accepted) {
-            world.saw(Sight.RESOLVED_BY_OPERATOR);
+            world.saw(CoverageGoal.RESOLVED_BY_OPERATOR);
         }
         if (step.reply() instanceof Reply.Rejected rejected) {
             if (rejected.rejection() instanceof Rejection.AlreadyCommitted) {
-                world.saw(Sight.ABORT_FOUND_A_COMMIT);
+                world.saw(CoverageGoal.ABORT_FOUND_A_COMMIT);
             } else if (rejected.rejection() instanceof Rejection.OutcomeForgotten) {
-                world.saw(Sight.FORGOTTEN_TOLD);
+                world.saw(CoverageGoal.FORGOTTEN_TOLD);
             } else if (rejected.rejection() instanceof Rejection.AlreadyDecided && command instanceof Command.Enlist) {
-                world.saw(Sight.ENLISTMENT_MET_A_DECISION);
+                world.saw(CoverageGoal.ENLISTMENT_MET_A_DECISION);
             }
         }
         if (step.reply() instanceof Reply.Accepted accepted) {
             boolean aborted = accepted.transaction() instanceof Aborting || accepted.transaction() instanceof Aborted;
             if (command instanceof Command.DecideCommit && aborted && !accepted.changed()) {
-                world.saw(Sight.COMMIT_FOUND_AN_ABORT);
+                world.saw(CoverageGoal.COMMIT_FOUND_AN_ABORT);
             }
         }
         if (command instanceof Command.AbortIfExpired expire
                 && before.table().find(expire.id()) instanceof Active
                 && step.state().table().find(expire.id()) instanceof Decided) {
-            world.saw(Sight.DEADLINE_ABORTED);
+            world.saw(CoverageGoal.DEADLINE_ABORTED);
         }
         if (command instanceof Command.InquireExpired inquiry && before.table().find(inquiry.id()) == null) {
-            world.saw(Sight.INQUIRY_DECIDED_ABORT);
+            world.saw(CoverageGoal.INQUIRY_DECIDED_ABORT);
         }
     }
 
@@ -254,12 +254,12 @@ final class Checks {
         if (result instanceof RoundResult.Failed failed) {
             world.saw(
                     failed.reason() == AbortReason.VOTE_REFUSED
-                            ? Sight.ROUND_REFUSED
+                            ? CoverageGoal.ROUND_REFUSED
                             : failed.reason() == AbortReason.PREPARE_TIMEOUT
-                                    ? Sight.ROUND_TIMED_OUT
-                                    : Sight.ROUND_UNREACHABLE);
+                                    ? CoverageGoal.ROUND_TIMED_OUT
+                                    : CoverageGoal.ROUND_UNREACHABLE);
         } else {
-            world.saw(Sight.ROUND_UNANIMOUS);
+            world.saw(CoverageGoal.ROUND_UNANIMOUS);
         }
     }
 
@@ -271,10 +271,10 @@ final class Checks {
         oracle.answered(about.transaction(), about.branch(), outcome);
         suspect = null;
         switch (outcome) {
-            case COMMIT -> world.saw(Sight.INQUIRY_TOLD_COMMIT);
-            case PENDING -> world.saw(Sight.INQUIRY_TOLD_PENDING);
+            case COMMIT -> world.saw(CoverageGoal.INQUIRY_TOLD_COMMIT);
+            case PENDING -> world.saw(CoverageGoal.INQUIRY_TOLD_PENDING);
             case ABORT -> {
-                world.saw(Sight.INQUIRY_TOLD_ABORT);
+                world.saw(CoverageGoal.INQUIRY_TOLD_ABORT);
                 require(
                         inquiry.transaction(),
                         mayEnd(about.transaction(), about.branch()),
@@ -311,7 +311,7 @@ final class Checks {
         world.tell(key.transaction(), () -> "database " + database + " prepares " + key);
         if (purged.contains(key)) {
             // Late work is no longer refused; committed() still checks that it has no effect.
-            world.saw(Sight.PREPARED_AFTER_THE_PURGE);
+            world.saw(CoverageGoal.PREPARED_AFTER_THE_PURGE);
             return;
         }
         Real before = real.real(key.transaction(), key.branch());
@@ -404,7 +404,7 @@ final class Checks {
     }
 
     void readOnly(BranchKey key) {
-        world.saw(Sight.READ_ONLY_VOTED);
+        world.saw(CoverageGoal.READ_ONLY_VOTED);
         if (real.real(key.transaction(), key.branch()) == Real.IDLE) {
             real.become(key.transaction(), key.branch(), Real.READ_ONLY);
         }
@@ -464,7 +464,7 @@ final class Checks {
                 }
             }
             case "hazard" -> {
-                world.saw(Sight.HAZARD_ANSWERED);
+                world.saw(CoverageGoal.HAZARD_ANSWERED);
                 require(
                         key.transaction(),
                         lost.containsKey(seen),
@@ -505,7 +505,7 @@ final class Checks {
         Set<BranchKey> answered = heldCalls.getOrDefault(work.key, Set.of());
         Set<BranchKey> calls = new LinkedHashSet<>(work.calls);
         if (calls.size() > 1) {
-            world.saw(Sight.HELD_COMMITTED_IN_ONE);
+            world.saw(CoverageGoal.HELD_COMMITTED_IN_ONE);
         }
         require(
                 work.key.transaction(),
@@ -547,7 +547,7 @@ final class Checks {
     /** L12: a voting round that could reach nobody else does not wait for an instance that is gone. */
     void roundEnded(long sinceRefused) {
         if (sinceRefused >= 0) {
-            world.saw(Sight.HELD_ROUND_ENDED_SOON);
+            world.saw(CoverageGoal.HELD_ROUND_ENDED_SOON);
         }
         require(sinceRefused <= 1_000, () -> "L12: a voting round waits for an instance that is gone");
     }
@@ -580,7 +580,7 @@ final class Checks {
         if (nothingToContradict) {
             // Without an entry (protocol.md: What one transaction costs): whoever aborts it afterwards takes nothing
             // back.
-            world.saw(Sight.COMMITTED_AND_TOLD);
+            world.saw(CoverageGoal.COMMITTED_AND_TOLD);
             return;
         }
         Told before = told.put(id, outcome);
@@ -593,8 +593,8 @@ final class Checks {
         }
         world.saw(
                 outcome == Told.COMMITTED
-                        ? Sight.COMMITTED_AND_TOLD
-                        : outcome == Told.ABORTED ? Sight.ABORTED_AND_TOLD : Sight.UNKNOWN_AND_TOLD);
+                        ? CoverageGoal.COMMITTED_AND_TOLD
+                        : outcome == Told.ABORTED ? CoverageGoal.ABORTED_AND_TOLD : CoverageGoal.UNKNOWN_AND_TOLD);
         check(id, given);
         Decided decided = oracle.decision(id);
         if (outcome != Told.UNKNOWN && decided != null) {
@@ -614,9 +614,9 @@ final class Checks {
                 !slug.equals("transaction-unknown") && !answer.phase().equals("active"),
                 () -> "S15: undecided after it was told " + before + ": " + answer);
         if (slug.equals("outcome-forgotten")) {
-            world.saw(Sight.REPEATED_BEYOND_THE_RETENTION);
+            world.saw(CoverageGoal.REPEATED_BEYOND_THE_RETENTION);
         } else if (before == Told.ABORTED) {
-            world.saw(Sight.REPEATED_AFTER_AN_ABORT);
+            world.saw(CoverageGoal.REPEATED_AFTER_AN_ABORT);
         }
     }
 
@@ -657,7 +657,7 @@ final class Checks {
                 decided == null ? null : decided.decision(),
                 world.raft.frontier().table().find(id) != null);
         require(id, wrong == null, () -> "S14: " + wrong + ": " + id);
-        world.saw(Sight.VIEWED);
+        world.saw(CoverageGoal.VIEWED);
     }
 
     /** A branch is asked to book this. */
@@ -672,7 +672,7 @@ final class Checks {
 
     /** The sum that a committed audit has read through its own locks (S17). */
     void audited(TransactionId id, long sum) {
-        world.saw(Sight.AUDITED);
+        world.saw(CoverageGoal.AUDITED);
         suspect = id;
         ledger.audited(id, sum, everLost::contains);
         suspect = null;

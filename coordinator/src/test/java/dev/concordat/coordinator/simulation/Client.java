@@ -2,9 +2,9 @@ package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.rest.ServedAnswer;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.participant.request.HedgeBudget;
-import dev.concordat.participant.request.Patience;
-import dev.concordat.participant.request.RequestResult;
+import dev.concordat.participant.internal.request.HedgeBudget;
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.participant.internal.request.RequestTimeouts;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -14,7 +14,8 @@ import java.util.function.Consumer;
  */
 final class Client {
 
-    static final Patience PATIENCE = new Patience(Network.NODES, Duration.ofMillis(3_000), Duration.ofMillis(400));
+    static final RequestTimeouts PATIENCE =
+            new RequestTimeouts(Network.NODES, Duration.ofMillis(3_000), Duration.ofMillis(400));
 
     final int place;
     final HedgeBudget hedges = new HedgeBudget();
@@ -79,7 +80,7 @@ final class Client {
                     public void silence() {
                         if (world.faults.breaksOffInTheBody()) {
                             // The headers came in time and the rest never does: nobody says that it is over.
-                            world.saw(Sight.ANSWER_NEVER_ENDED);
+                            world.saw(CoverageGoal.ANSWER_NEVER_ENDED);
                         } else {
                             heard.ended(new RequestResult.Lost("no answer"), null);
                         }

@@ -3,8 +3,8 @@ package dev.concordat.coordinator.simulation;
 import dev.concordat.coordinator.rest.ServedAnswer;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.participant.request.GroupPlan;
-import dev.concordat.participant.request.RequestResult;
+import dev.concordat.participant.internal.request.GroupPlan;
+import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
 import java.util.Objects;
@@ -94,7 +94,7 @@ final class CommitGroups {
                             }
                         });
             } else {
-                world.saw(Sight.COMMITS_WENT_TOGETHER);
+                world.saw(CoverageGoal.COMMITS_WENT_TOGETHER);
                 List<Commit> commits = group.stream().map(Waiting::commit).toList();
                 commits.forEach(commit ->
                         world.tell(commit.id(), () -> "goes to " + first.node().name() + " in " + commits));
@@ -129,13 +129,16 @@ final class CommitGroups {
             }
             switch (over(reply)) {
                 case SAME_FOR_EACH -> {
-                    world.saw(reply instanceof RequestResult.Lost ? Sight.GROUP_LOST : Sight.GROUP_NOT_DELIVERED);
+                    world.saw(
+                            reply instanceof RequestResult.Lost
+                                    ? CoverageGoal.GROUP_LOST
+                                    : CoverageGoal.GROUP_NOT_DELIVERED);
                     group.forEach(each -> each.heard().ended(reply, null));
                 }
                 case ONE_FOR_EACH ->
                     answered(Objects.requireNonNull(
                             Objects.requireNonNull(answer).value()));
-                case SENT_ALONE -> world.saw(Sight.GROUP_SENT_ONE_BY_ONE);
+                case SENT_ALONE -> world.saw(CoverageGoal.GROUP_SENT_ONE_BY_ONE);
             }
         }
 
@@ -154,7 +157,7 @@ final class CommitGroups {
                 each.heard().ended(reply, part.answer());
             }
             if (refused) {
-                world.saw(Sight.GROUP_REFUSED_IN_PART);
+                world.saw(CoverageGoal.GROUP_REFUSED_IN_PART);
             }
         }
     }

@@ -9,12 +9,12 @@ import java.util.TreeMap;
 /** How often each sight and each point of death was come upon. */
 final class Coverage {
 
-    private final Map<Sight, Long> sights = new EnumMap<>(Sight.class);
+    private final Map<CoverageGoal, Long> sights = new EnumMap<>(CoverageGoal.class);
     private final Map<CrashPoint, Long> crashes = new EnumMap<>(CrashPoint.class);
 
     private final TreeMap<Long, Long> drains = new TreeMap<>();
 
-    void saw(Sight sight) {
+    void saw(CoverageGoal sight) {
         sights.merge(sight, 1L, Long::sum);
     }
 
@@ -49,7 +49,7 @@ final class Coverage {
     /** What was never come upon. */
     List<String> missing() {
         List<String> missing = new ArrayList<>();
-        for (Sight sight : Sight.values()) {
+        for (CoverageGoal sight : CoverageGoal.values()) {
             if (!sights.containsKey(sight)) {
                 missing.add(sight.name());
             }

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.simulation;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.FenceKind;
-import dev.concordat.participant.branch.PurgeRule;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.PurgeRule;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,7 +118,7 @@ final class Database {
         }
         if (world.faults.rollsBackSilently()) {
             // The application swallowed the error: nothing it did counts, and it does not know.
-            world.saw(Sight.WORK_ROLLED_BACK_SILENTLY);
+            world.saw(CoverageGoal.WORK_ROLLED_BACK_SILENTLY);
             work.failed = true;
         }
         locks[account] = work;
@@ -185,11 +185,11 @@ final class Database {
         switch (world.random.nextInt(3)) {
             case 0 -> {
                 abandon(work);
-                world.saw(Sight.PREPARE_ANSWER_LOST_AND_NOT_PREPARED);
+                world.saw(CoverageGoal.PREPARE_ANSWER_LOST_AND_NOT_PREPARED);
             }
             case 1 -> {
                 if (prepareNow(work, gid) == Sql.DONE) {
-                    world.saw(Sight.PREPARE_ANSWER_LOST_AND_PREPARED);
+                    world.saw(CoverageGoal.PREPARE_ANSWER_LOST_AND_PREPARED);
                 }
             }
             default -> {
@@ -197,7 +197,7 @@ final class Database {
                 work.connected = false;
                 world.agenda.after(world.between(20, 1_500), () -> {
                     if (work.open && prepareNow(work, gid) == Sql.DONE) {
-                        world.saw(Sight.PREPARED_AFTER_THE_LOOK);
+                        world.saw(CoverageGoal.PREPARED_AFTER_THE_LOOK);
                     }
                 });
             }
@@ -221,13 +221,13 @@ final class Database {
                 return Sql.DONE;
             }
             if (!world.is(Mutation.PREPARES_IN_SPITE_OF_A_TOMBSTONE) || fences.get(work.key) != FenceKind.TOMBSTONE) {
-                world.saw(Sight.LATE_WORK_REFUSED);
+                world.saw(CoverageGoal.LATE_WORK_REFUSED);
                 abandon(work);
                 return Sql.UNIQUE_VIOLATION;
             }
         }
         if (prepared.size() >= slots) {
-            world.saw(Sight.SLOTS_EXHAUSTED);
+            world.saw(CoverageGoal.SLOTS_EXHAUSTED);
             abandon(work);
             return Sql.NO_SLOT;
         }
@@ -302,7 +302,7 @@ final class Database {
             return Sql.UNKNOWN;
         }
         if (prepared.containsKey(key)) {
-            world.saw(Sight.TOMBSTONE_WAITED_FOR);
+            world.saw(CoverageGoal.TOMBSTONE_WAITED_FOR);
             return Sql.LOCK_NOT_AVAILABLE;
         }
         if (fences.containsKey(key)) {
@@ -314,7 +314,7 @@ final class Database {
         }
         fences.put(key, FenceKind.TOMBSTONE);
         fencedAt.put(key, clock());
-        world.saw(Sight.TOMBSTONE_LEFT);
+        world.saw(CoverageGoal.TOMBSTONE_LEFT);
         world.checks.tombstone(number, key);
         return breaks ? Sql.UNKNOWN : Sql.DONE;
     }
@@ -355,7 +355,7 @@ final class Database {
             return;
         }
         up = false;
-        world.saw(Sight.DATABASE_CRASHED);
+        world.saw(CoverageGoal.DATABASE_CRASHED);
         world.tell(null, () -> "database " + number + " dies");
         for (Work work : List.copyOf(active)) {
             abandon(work);
@@ -375,7 +375,7 @@ final class Database {
             if (lost != null && world.random.nextBoolean()) {
                 prepared.remove(key);
                 release(lost.work());
-                world.saw(Sight.PREPARED_LOST_BY_FAILOVER);
+                world.saw(CoverageGoal.PREPARED_LOST_BY_FAILOVER);
                 world.checks.lostByFailover(number, key);
             }
         }

@@ -1,11 +1,11 @@
 package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.rest.ServedAnswer;
-import dev.concordat.participant.request.CommitReply;
-import dev.concordat.participant.request.DecisionAnswer;
-import dev.concordat.participant.request.RequestPlan;
-import dev.concordat.participant.request.RequestPlan.Step;
-import dev.concordat.participant.request.RequestResult;
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.participant.internal.request.DecisionAnswer;
+import dev.concordat.participant.internal.request.RequestPlan;
+import dev.concordat.participant.internal.request.RequestPlan.Step;
+import dev.concordat.participant.internal.request.RequestResult;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

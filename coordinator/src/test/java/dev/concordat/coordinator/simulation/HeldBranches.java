@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.simulation;
 
-import dev.concordat.participant.branch.BranchBook;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Conversation;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.Conversation;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.TransactionId;
@@ -71,7 +71,7 @@ final class HeldBranches {
     void die() {
         all.values().forEach(held -> {
             if (held.work.isOpen()) {
-                world.saw(Sight.HELD_DIED_WITH_ITS_PROCESS);
+                world.saw(CoverageGoal.HELD_DIED_WITH_ITS_PROCESS);
             }
             service.database.hangUp(held.work);
         });
@@ -83,7 +83,7 @@ final class HeldBranches {
         Held held = all.get(task.id());
         if (held == null) {
             if (!service.database.isUp() || service.database.fence(key) != null) {
-                world.saw(Sight.LATE_WORK_REFUSED);
+                world.saw(CoverageGoal.LATE_WORK_REFUSED);
                 refuse(task, reply);
                 return;
             }
@@ -99,7 +99,7 @@ final class HeldBranches {
         instance.after(timeout, () -> {
             // Remembered: a call that comes again does not open it again.
             if (!world.is(Mutation.HOLDS_A_BRANCH_BEYOND_ITS_DEADLINE) && held.talk.end("its time is up")) {
-                world.saw(Sight.HELD_ENDED_BY_ITS_DEADLINE);
+                world.saw(CoverageGoal.HELD_ENDED_BY_ITS_DEADLINE);
                 service.database.rollBack(held.work);
             }
         });
@@ -113,14 +113,14 @@ final class HeldBranches {
         switch (held.talk.enter(known)) {
             case Conversation.Admission.Entered entered -> {
                 if (!task.branch().equals(held.key.branch())) {
-                    world.saw(Sight.HELD_CALL_CONTINUED);
+                    world.saw(CoverageGoal.HELD_CALL_CONTINUED);
                 }
                 instance.after(world.between(1, 20), () -> update(held, task, known, 4, reply));
             }
             case Conversation.Admission.Wait wait -> held.calls.add(() -> enter(held, task, worker, reply));
             case Conversation.Admission.Refused refused -> {
                 boolean over = held.talk.over() != null;
-                world.saw(over ? Sight.HELD_CALL_AFTER_THE_END : Sight.HELD_CALL_REPEATED);
+                world.saw(over ? CoverageGoal.HELD_CALL_AFTER_THE_END : CoverageGoal.HELD_CALL_REPEATED);
                 if (over && world.is(Mutation.ANSWERS_A_CALL_AFTER_THE_VOTE)) {
                     answer(held, new BranchKey(task.id(), task.branch()), reply);
                 } else {
@@ -154,7 +154,7 @@ final class HeldBranches {
             answer(held, key, reply);
         } else {
             // Undone to its savepoint: what earlier calls have written stays, and this one has nothing.
-            world.saw(held.work.isOpen() ? Sight.LOCK_NOT_GOT : Sight.HELD_CONNECTION_LOST);
+            world.saw(held.work.isOpen() ? CoverageGoal.LOCK_NOT_GOT : CoverageGoal.HELD_CONNECTION_LOST);
             refuse(task, reply);
         }
         Runnable next = held.calls.poll();
@@ -171,7 +171,7 @@ final class HeldBranches {
     }
 
     private void refuse(Service.Task task, Consumer<Service.Done> reply) {
-        BranchBook book = BranchBook.ofCall(task.branch(), service.name);
+        BranchRegistry book = BranchRegistry.ofCall(task.branch(), service.name);
         book.voted(book.openLocal(), Vote.REFUSED);
         reply.accept(new Service.Done(book.report(), 0, null));
     }
@@ -197,7 +197,7 @@ final class HeldBranches {
             prepare(held, voted);
         } else {
             if (!world.is(Mutation.LEAVES_A_HELD_BRANCH_OPEN_WHEN_ABORTED) && held.talk.end("it is decided")) {
-                world.saw(Sight.HELD_ENDED_BY_AN_ABORT);
+                world.saw(CoverageGoal.HELD_ENDED_BY_AN_ABORT);
                 service.database.rollBack(held.work);
             }
             voted.accept(null);
@@ -209,7 +209,7 @@ final class HeldBranches {
         for (BranchKey key : keys) {
             Held held = all.get(key.transaction());
             if (held != null && held.key.equals(key) && held.talk.end("another one was asked for it")) {
-                world.saw(Sight.HELD_REOPENED_AND_REFUSED);
+                world.saw(CoverageGoal.HELD_REOPENED_AND_REFUSED);
                 service.database.rollBack(held.work);
             }
         }
@@ -231,7 +231,7 @@ final class HeldBranches {
                     held.preparing = false;
                     held.talk.voted(vote);
                     if (vote == Vote.PREPARED) {
-                        world.saw(Sight.HELD_PREPARED);
+                        world.saw(CoverageGoal.HELD_PREPARED);
                     }
                     voted.accept(vote == Vote.REFUSED ? null : vote);
                     List.copyOf(held.orders).forEach(Runnable::run);

@@ -46,12 +46,12 @@ final class Network {
     /** One message; arrives or does not. Doubled are calls, by whoever takes them. */
     void send(int from, int to, Runnable arrival) {
         if (cut[from][to] || world.faults.losesMessage()) {
-            world.saw(Sight.MESSAGE_LOST);
+            world.saw(CoverageGoal.MESSAGE_LOST);
             return;
         }
         long delay = world.faults.delay();
         if (delay > 1_000) {
-            world.saw(Sight.MESSAGE_LATE);
+            world.saw(CoverageGoal.MESSAGE_LATE);
         }
         world.agenda.after(delay, () -> {
             world.trace.mark(from * 8L + to);
@@ -81,7 +81,7 @@ final class Network {
         world.checks.pace().called(world.agenda.now());
         if (world.oneIn(4) && isOutOfReach(from, to)) {
             // No pooled connection, and none to be had: the request never leaves.
-            world.saw(Sight.NO_CONNECTION);
+            world.saw(CoverageGoal.NO_CONNECTION);
             world.agenda.after(
                     Math.min(timeout, CONNECT_TIMEOUT), timeout <= CONNECT_TIMEOUT ? caller::silence : caller::refused);
             return;
@@ -95,7 +95,7 @@ final class Network {
             Consumer<T> reply = answer -> send(to, from, () -> end(over, () -> caller.answered(answer)));
             if (caller.mayBeDoubled() && world.faults.doublesMessage()) {
                 // Only what has arrived once: a connection that was refused never delivers later.
-                world.saw(Sight.MESSAGE_DOUBLED);
+                world.saw(CoverageGoal.MESSAGE_DOUBLED);
                 world.agenda.after(world.faults.delay(), () -> {
                     if (isUp.getAsBoolean()) {
                         server.accept(reply);

@@ -179,7 +179,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
     private boolean losesTrack() {
         boolean loses = world.faults.losesTrack();
         if (loses) {
-            world.saw(Sight.DISPATCHER_LOST_TRACK);
+            world.saw(CoverageGoal.DISPATCHER_LOST_TRACK);
         }
         return loses;
     }
@@ -346,7 +346,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         callsUnderWay.clear();
         believesToLead = false;
         ready = false;
-        world.saw(Sight.NODE_CRASHED);
+        world.saw(CoverageGoal.NODE_CRASHED);
         world.trace.mark(3_000 + number);
         world.agenda.after(away, this::restart);
     }
@@ -356,7 +356,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
             return;
         }
         if (snapshot.size() > 0) {
-            world.saw(Sight.RESTARTED_FROM_A_SNAPSHOT);
+            world.saw(CoverageGoal.RESTARTED_FROM_A_SNAPSHOT);
         }
         if (world.is(Mutation.RESTART_SKIPS_AN_ENTRY) && snapshot.size() + 1 < world.raft.size()) {
             snapshot = snapshot.mislabelled();
@@ -385,7 +385,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
     private <T> boolean isTurnedAway(TransactionId id, Consumer<Answer<T>> reply) {
         ServedAnswer refusal = ServedAnswer.atTheDoor(this, id);
         if (refusal != null) {
-            world.saw(Sight.TURNED_AWAY_BY_A_CLOCK);
+            world.saw(CoverageGoal.TURNED_AWAY_BY_A_CLOCK);
             answer(reply, new Answer<>(refusal, null));
         }
         return refusal != null;

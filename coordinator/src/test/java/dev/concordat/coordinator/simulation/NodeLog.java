@@ -142,7 +142,7 @@ final class NodeLog implements ReplicatedLog {
         boolean kept = world.is(Mutation.KEEPS_WHAT_NOBODY_WAITS_FOR);
         CompletableFuture<List<Reply>> answer = kept ? waiting.get(number) : waiting.remove(number);
         if (answer != null) {
-            world.saw(Sight.APPEND_LEFT_OPEN);
+            world.saw(CoverageGoal.APPEND_LEFT_OPEN);
             answer.completeExceptionally(new LogIndeterminateException("no answer in time", null));
         }
     }
@@ -236,7 +236,7 @@ final class NodeLog implements ReplicatedLog {
     }
 
     private void install() {
-        world.saw(Sight.SNAPSHOT_INSTALLED);
+        world.saw(CoverageGoal.SNAPSHOT_INSTALLED);
         applied = world.raft.size();
         state = new Snapshot(world.raft.frontier(), applied).restored(world.core);
         observer.applied(applied, List.of(), state);

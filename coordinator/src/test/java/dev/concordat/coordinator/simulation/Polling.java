@@ -190,7 +190,7 @@ final class Polling {
                 return;
             }
             generation[slot]++;
-            world.saw(received.add(order.id()) ? Sight.ORDER_POLLED : Sight.ORDER_POLLED_AGAIN);
+            world.saw(received.add(order.id()) ? CoverageGoal.ORDER_POLLED : CoverageGoal.ORDER_POLLED_AGAIN);
             List<BranchKey> keys = order.branches().stream()
                     .map(call -> new BranchKey(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
                     .toList();

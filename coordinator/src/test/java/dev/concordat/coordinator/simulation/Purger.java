@@ -3,9 +3,9 @@ package dev.concordat.coordinator.simulation;
 import dev.concordat.coordinator.runtime.BranchInquiry;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.FenceKind;
-import dev.concordat.participant.branch.Gid;
-import dev.concordat.participant.branch.PurgeRule;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PurgeRule;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Outcome;
@@ -88,7 +88,7 @@ final class Purger {
             List<BranchInquiry> inquiries, @Nullable List<Outcome> outcomes, CoordinatorState state) {
         List<BranchOutcome> response = new ArrayList<>();
         if (outcomes == null) {
-            world.saw(Sight.PURGE_UNANSWERED);
+            world.saw(CoverageGoal.PURGE_UNANSWERED);
             if (!world.is(Mutation.PURGES_WITHOUT_A_RESPONSE)) {
                 return response;
             }
@@ -118,7 +118,7 @@ final class Purger {
     private void delete(List<BranchKey> keys, List<PurgeRule.Row> read) {
         for (PurgeRule.Row row : read) {
             if (keys.contains(row.key()) && isActive() && service.database.purge(row.key(), rule.retention())) {
-                world.saw(row.kind() == FenceKind.WORK ? Sight.WORK_ROW_PURGED : Sight.TOMBSTONE_PURGED);
+                world.saw(row.kind() == FenceKind.WORK ? CoverageGoal.WORK_ROW_PURGED : CoverageGoal.TOMBSTONE_PURGED);
                 Service.Task request = requests.remove(row.key());
                 if (request != null) {
                     Service.Instance target = service.anyInstance();

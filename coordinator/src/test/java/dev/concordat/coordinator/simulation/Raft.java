@@ -70,7 +70,7 @@ final class Raft {
     private void tick() {
         if (leader != NOBODY && !leads()) {
             if (++ticksWithoutMajority > PATIENCE_IN_TICKS) {
-                world.saw(Sight.LEADER_LOST_ITS_MAJORITY);
+                world.saw(CoverageGoal.LEADER_LOST_ITS_MAJORITY);
                 depose();
             }
         } else {
@@ -137,16 +137,16 @@ final class Raft {
         ticksWithoutMajority = 0;
         int survivors = underWay.isEmpty() ? 0 : world.random.nextInt(underWay.size() + 1);
         for (int i = 0; i < survivors; i++) {
-            world.saw(Sight.ENTRY_SURVIVED_ITS_LEADER);
+            world.saw(CoverageGoal.ENTRY_SURVIVED_ITS_LEADER);
             commit(underWay.removeFirst());
         }
         if (!underWay.isEmpty()) {
-            world.saw(Sight.ENTRY_TRUNCATED);
+            world.saw(CoverageGoal.ENTRY_TRUNCATED);
             world.tell(null, () -> "truncated " + underWay);
             underWay.clear();
         }
         if (term > 1) {
-            world.saw(Sight.LEADER_CHANGED);
+            world.saw(CoverageGoal.LEADER_CHANGED);
         }
         world.tell(null, () -> "node " + node + " leads term " + term);
         world.trace.mark(1_000 + node);
@@ -162,7 +162,7 @@ final class Raft {
      */
     LogRefusedException.@Nullable Reason propose(int at, ByteBuffer bytes) {
         if (at != leader) {
-            world.saw(Sight.PROPOSAL_OF_A_DEPOSED_LEADER);
+            world.saw(CoverageGoal.PROPOSAL_OF_A_DEPOSED_LEADER);
             if (world.is(Mutation.DEPOSED_LEADER_APPLIES_ALONE) && world.nodes[at].believesToLead()) {
                 world.nodes[at].log().applyAlone(stamped(at, bytes));
             }
@@ -185,7 +185,7 @@ final class Raft {
             return null;
         }
         boolean newWork = NewWork.isIn(entry.commands());
-        world.saw(newWork ? Sight.SPACE_REFUSED : Sight.APPEND_REFUSED);
+        world.saw(newWork ? CoverageGoal.SPACE_REFUSED : CoverageGoal.APPEND_REFUSED);
         return newWork ? LogRefusedException.Reason.NO_SPACE : LogRefusedException.Reason.UNAVAILABLE;
     }
 

@@ -4,16 +4,16 @@ import dev.concordat.coordinator.dispatch.Verb;
 import dev.concordat.coordinator.runtime.BranchInquiry;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.participant.branch.BranchBook;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.FenceKind;
-import dev.concordat.participant.branch.Gid;
-import dev.concordat.participant.branch.Move;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.branch.PhaseTwoPlan;
-import dev.concordat.participant.branch.PreparePlan;
-import dev.concordat.participant.branch.RecoveryPlan;
-import dev.concordat.participant.branch.WaitingSince;
+import dev.concordat.participant.internal.branch.BranchAction;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.branch.PreparePlan;
+import dev.concordat.participant.internal.branch.RecoveryPlan;
+import dev.concordat.participant.internal.branch.WaitingSince;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
@@ -166,7 +166,7 @@ final class Service {
 
         /** Dies, and never comes back. */
         void vanish() {
-            world.saw(Sight.INSTANCE_VANISHED);
+            world.saw(CoverageGoal.INSTANCE_VANISHED);
             gone = true;
             crash(1);
         }
@@ -207,7 +207,7 @@ final class Service {
             if (world.polling != null) {
                 world.polling.died(this);
             }
-            world.saw(Sight.SERVICE_CRASHED);
+            world.saw(CoverageGoal.SERVICE_CRASHED);
             world.agenda.after(away, this::restart);
         }
 
@@ -252,7 +252,7 @@ final class Service {
             if (number != STRAY) {
                 world.checks.asked(key, new Ledger.Leg(number, task.account(), task.audits() ? 0 : task.delta()));
             }
-            BranchBook book = BranchBook.ofCall(task.branch(), name);
+            BranchRegistry book = BranchRegistry.ofCall(task.branch(), name);
             if (crashesAt(CrashPoint.SERVICE_BEFORE_WORK)) {
                 return;
             }
@@ -267,7 +267,7 @@ final class Service {
             } else if (database.fence(key) != null
                     && !world.is(Mutation.WORKS_AGAIN_WHEN_ASKED_AGAIN)
                     && !world.is(Mutation.PREPARES_IN_SPITE_OF_A_TOMBSTONE)) {
-                world.saw(Sight.LATE_WORK_REFUSED);
+                world.saw(CoverageGoal.LATE_WORK_REFUSED);
                 refuse(book, local, reply);
             } else {
                 long deadline = world.agenda.now() + task.timeout();
@@ -275,14 +275,14 @@ final class Service {
             }
         }
 
-        private void refuse(BranchBook book, BranchId local, Consumer<Done> reply) {
+        private void refuse(BranchRegistry book, BranchId local, Consumer<Done> reply) {
             book.voted(local, Vote.REFUSED);
             reply.accept(new Done(book.report(), 0));
         }
 
         private void update(
                 Task task,
-                BranchBook book,
+                BranchRegistry book,
                 BranchId local,
                 Database.Work work,
                 long deadline,
@@ -299,7 +299,7 @@ final class Service {
             if (result == Database.Sql.LOCK_NOT_AVAILABLE && attempts > 0) {
                 after(60, () -> update(task, book, local, work, deadline, attempts - 1, reply));
             } else if (result != Database.Sql.DONE) {
-                world.saw(Sight.LOCK_NOT_GOT);
+                world.saw(CoverageGoal.LOCK_NOT_GOT);
                 database.rollBack(work);
                 refuse(book, local, reply);
             } else if (task.nested()) {
@@ -310,7 +310,7 @@ final class Service {
         }
 
         /** The work calls another service, inside its own branch. */
-        private void callOn(Task task, BranchBook book, Runnable then) {
+        private void callOn(Task task, BranchRegistry book, Runnable then) {
             BranchId child = book.openCall();
             Service other = world.services[1 - number];
             Instance target = other.anyInstance();
@@ -326,7 +326,7 @@ final class Service {
                         @Override
                         public void answered(Done answer) {
                             if (up && incarnation == mine) {
-                                world.saw(Sight.NESTED_BRANCH_VOTED);
+                                world.saw(CoverageGoal.NESTED_BRANCH_VOTED);
                                 book.answered(child, answer.header());
                                 then.run();
                             }
@@ -352,7 +352,12 @@ final class Service {
         }
 
         private void end(
-                Task task, BranchBook book, BranchId local, Database.Work work, long deadline, Consumer<Done> reply) {
+                Task task,
+                BranchRegistry book,
+                BranchId local,
+                Database.Work work,
+                long deadline,
+                Consumer<Done> reply) {
             long sum = database.read(work);
             PreparePlan plan = new PreparePlan(owner, work.key);
             vote(plan, plan.start(), work, deadline, voted -> {
@@ -452,7 +457,7 @@ final class Service {
                     .toList();
             boolean isAnother = meant != null && !meant.equals(id());
             if (isAnother) {
-                world.saw(Sight.HELD_ASKED_OF_A_SUCCESSOR);
+                world.saw(CoverageGoal.HELD_ASKED_OF_A_SUCCESSOR);
                 if (!world.is(Mutation.PREPARES_WHAT_ANOTHER_LIFE_WAS_ASKED_FOR)) {
                     // It may have opened a branch of this name anew, for a request that came a second time.
                     held.refuse(keys);
@@ -491,7 +496,7 @@ final class Service {
         private void settle(Order order, BranchKey key, Consumer<@Nullable BranchResult> done) {
             if (world.is(Mutation.ANSWERS_DONE_BEFORE_DOING) && order == Order.COMMIT && database.find(key) != null) {
                 after(world.between(20, 900), () -> database.commitPrepared(key));
-                done.accept(checked(order, key, new Move.Answer(CommitResult.DONE, null)));
+                done.accept(checked(order, key, new BranchAction.Answer(CommitResult.DONE, null)));
                 return;
             }
             held.order(order, key, vote -> {
@@ -542,9 +547,9 @@ final class Service {
         }
 
         /** What came of the move; null if nobody knows. */
-        private PhaseTwoPlan.@Nullable Effect perform(Move move, BranchKey key) {
-            boolean commits = move instanceof Move.CommitPrepared;
-            boolean rollsBack = move instanceof Move.RollBackPrepared;
+        private PhaseTwoPlan.@Nullable Effect perform(BranchAction move, BranchKey key) {
+            boolean commits = move instanceof BranchAction.CommitPrepared;
+            boolean rollsBack = move instanceof BranchAction.RollBackPrepared;
             CrashPoint before = commits
                     ? CrashPoint.SERVICE_BEFORE_COMMIT
                     : rollsBack ? CrashPoint.SERVICE_BEFORE_ROLLBACK : CrashPoint.SERVICE_BEFORE_TOMBSTONE;
@@ -562,7 +567,7 @@ final class Service {
             return switch (result) {
                 case DONE -> PhaseTwoPlan.Effect.DONE;
                 case UNDEFINED_OBJECT, LOCK_NOT_AVAILABLE, UNIQUE_VIOLATION -> {
-                    world.saw(Sight.MOVE_OVERTAKEN);
+                    world.saw(CoverageGoal.MOVE_OVERTAKEN);
                     yield PhaseTwoPlan.Effect.OVERTAKEN;
                 }
                 case BUSY -> PhaseTwoPlan.Effect.BUSY;
@@ -574,7 +579,7 @@ final class Service {
             return world.is(Mutation.LEAVES_NO_TOMBSTONE) ? Database.Sql.DONE : database.leaveTombstone(key);
         }
 
-        private @Nullable BranchResult checked(Order order, BranchKey key, Move.Answer answer) {
+        private @Nullable BranchResult checked(Order order, BranchKey key, BranchAction.Answer answer) {
             String word = answer.result().wireName();
             if (answer.result() == CommitResult.HAZARD && world.is(Mutation.CALLS_NOT_FOUND_DONE)) {
                 word = CommitResult.DONE.wireName();
@@ -593,7 +598,7 @@ final class Service {
 
         private @Nullable BranchResult later(Order order, BranchKey key) {
             if (world.is(Mutation.LEAVES_NO_TOMBSTONE) && order == Order.ABORT && database.find(key) == null) {
-                return checked(order, key, new Move.Answer(AbortResult.DONE, null));
+                return checked(order, key, new BranchAction.Answer(AbortResult.DONE, null));
             }
             String word =
                     switch (order) {

@@ -10,7 +10,7 @@ import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.Resolution;
 import dev.concordat.coordinator.transaction.Violated;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.FenceKind;
+import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -284,7 +284,7 @@ final class Simulation {
             case 7 -> jump();
             case 8 -> {
                 if (world.faults.processes && world.oneIn(2)) {
-                    world.saw(Sight.ALL_NODES_CRASHED);
+                    world.saw(CoverageGoal.ALL_NODES_CRASHED);
                     for (Node node : world.nodes) {
                         node.crash(world.between(100, 9_000));
                     }
@@ -307,7 +307,7 @@ final class Simulation {
         if (!world.faults.clocks) {
             return;
         }
-        world.saw(Sight.CLOCK_JUMPED);
+        world.saw(CoverageGoal.CLOCK_JUMPED);
         long offset = world.oneIn(3) ? world.between(-3_600_000, 3_600_000) : world.between(-9_000, 9_000);
         world.tell(null, () -> "a clock jumps by " + offset);
         if (world.random.nextBoolean()) {
@@ -321,7 +321,7 @@ final class Simulation {
         if (!world.faults.partitions) {
             return;
         }
-        world.saw(Sight.PARTITION);
+        world.saw(CoverageGoal.PARTITION);
         int one = world.random.nextInt(Network.PLACES);
         int other = world.random.nextInt(Network.PLACES);
         boolean bothWays = world.random.nextBoolean();
@@ -420,7 +420,7 @@ final class Simulation {
             for (Branch branch : known.branches().all()) {
                 if (branch.state() == BranchState.HAZARD) {
                     if (world.oneIn(3)) {
-                        world.saw(Sight.RETRIED_BY_OPERATOR);
+                        world.saw(CoverageGoal.RETRIED_BY_OPERATOR);
                         orders.add(new Command.Retry(id));
                     } else {
                         orders.add(new Command.Resolve(id, branch.id(), found(id, branch)));

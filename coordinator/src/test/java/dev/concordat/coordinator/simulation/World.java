@@ -105,7 +105,7 @@ final class World {
         return mutation == broken;
     }
 
-    void saw(Sight sight) {
+    void saw(CoverageGoal sight) {
         coverage.saw(sight);
     }
 

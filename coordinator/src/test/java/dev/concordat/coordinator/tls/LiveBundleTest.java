@@ -3,8 +3,8 @@ package dev.concordat.coordinator.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.testing.Authority;
-import dev.concordat.testing.Certified;
+import dev.concordat.verification.support.Authority;
+import dev.concordat.verification.support.Certified;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;

@@ -8,7 +8,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.Figures;
+import dev.concordat.verification.support.Figures;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

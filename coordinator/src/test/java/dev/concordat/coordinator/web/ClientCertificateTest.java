@@ -6,7 +6,7 @@ import dev.concordat.coordinator.security.AccessRules;
 import dev.concordat.coordinator.security.CertificateRules;
 import dev.concordat.coordinator.security.RateLimit;
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.testing.Authority;
+import dev.concordat.verification.support.Authority;
 import jakarta.servlet.ServletException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.request.RequestResult;
+import dev.concordat.participant.internal.request.RequestResult;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

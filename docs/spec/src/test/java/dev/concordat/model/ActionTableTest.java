@@ -56,7 +56,7 @@ class ActionTableTest {
 
     private static boolean declares(String type, String method) throws IOException {
         Pattern declaration = Pattern.compile("(?m)^ {4}[\\w<>\\[\\], .?@]*[\\w>\\]] " + method + "\\(");
-        for (String module : List.of("coordinator", "participant-starter")) {
+        for (String module : List.of("coordinator", "participant-starter/core")) {
             Path sources = ROOT.resolve(Path.of(module, "src", "main", "java"));
             try (Stream<Path> files = Files.walk(sources)) {
                 List<Path> found =

@@ -9,14 +9,14 @@ import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Gid;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.context.DeferredCallbacks;
-import dev.concordat.participant.recovery.UnfitDatabaseException;
-import dev.concordat.participant.resource.postgresql.Databases;
-import dev.concordat.participant.resource.postgresql.Introductions;
-import dev.concordat.participant.resource.postgresql.PostgresBranchResource;
-import dev.concordat.participant.resource.postgresql.SlotGate;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -42,11 +42,11 @@ class ArrivingLoginsTest {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
 
-    private final Logger told = (Logger) LoggerFactory.getLogger(DataSourceArrivals.class);
+    private final Logger told = (Logger) LoggerFactory.getLogger(DataSourceRegistry.class);
     private final List<Integer> sizes = new ArrayList<>();
     private final SlotGate slots = new SlotGate(new SlotGate.Bounds(0, Duration.ZERO, Duration.ZERO));
-    private final Databases databases = new Databases(new Introductions());
-    private final DataSourceArrivals arrivals = new DataSourceArrivals(
+    private final Databases databases = new Databases(new ConnectionMetadataCache());
+    private final DataSourceRegistry arrivals = new DataSourceRegistry(
             databases,
             (phaseTwo, connections) -> {
                 sizes.add(connections);
@@ -54,7 +54,7 @@ class ArrivingLoginsTest {
             },
             (database, giveUp) -> {},
             database -> {},
-            new DataSourceArrivals.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
+            new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
 
     private final ScriptedDatabase server =
             new ScriptedDatabase("app").leadsTo(1, "app", false).hasSlots(10);
@@ -78,7 +78,7 @@ class ArrivingLoginsTest {
         pool.close();
     }
 
-    private static HikariDataSource phaseTwo(DataSourceArrivals.Member member) {
+    private static HikariDataSource phaseTwo(DataSourceRegistry.Member member) {
         return (HikariDataSource) member.connections().dataSource();
     }
 
@@ -132,7 +132,7 @@ class ArrivingLoginsTest {
     @Test
     void aFormerLoginThatIsLetInNoMoreLeavesWithItsConnections() {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
-        DataSourceArrivals.Member former = arrivals.members().get(0);
+        DataSourceRegistry.Member former = arrivals.members().get(0);
         pool.setCredentials(Credentials.of("next", "secret"));
         former.connections().loginHasChanged(true);
         server.fails("pg_database d", "28P01");

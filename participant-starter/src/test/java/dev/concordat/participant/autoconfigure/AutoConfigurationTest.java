@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.web.BranchContextFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.PropagatingRestClientCustomizer;
-import dev.concordat.participant.resource.postgresql.EnlistingDataSource;
-import dev.concordat.participant.web.BranchContextFilter;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;

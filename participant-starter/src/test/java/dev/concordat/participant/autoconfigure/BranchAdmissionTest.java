@@ -11,17 +11,17 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.autoconfigure.DataSourceArrivals.Member;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
-import dev.concordat.participant.recovery.CoordinatorContact;
-import dev.concordat.participant.recovery.Doctor;
-import dev.concordat.participant.resource.postgresql.DatabaseIdentity;
-import dev.concordat.participant.resource.postgresql.HeldTransactions;
-import dev.concordat.participant.resource.postgresql.Introduction;
-import dev.concordat.participant.resource.postgresql.ParticipatingDatabase;
-import dev.concordat.participant.resource.postgresql.PostgresBranchResource;
-import dev.concordat.participant.resource.postgresql.SlotGate;
+import dev.concordat.participant.autoconfigure.DataSourceRegistry.Member;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.recovery.CoordinatorContact;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -42,7 +42,7 @@ class BranchAdmissionTest {
     private final BranchAdmission admission = new BranchAdmission(contact, slots, () -> List.of(orders));
     private final BranchScope scope = new BranchScope(
             TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
-            BranchBook.ofInitiator(new ParticipantName("bank"), false),
+            BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
             Duration.ofMinutes(1),
             System::nanoTime);
 
@@ -52,8 +52,9 @@ class BranchAdmissionTest {
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
         when(database.introduction())
-                .thenReturn(Optional.of(new Introduction(HERE, "orders", "app", "app", false, "0", false, 1, false)));
-        return new Member(mock(), database, mock(Doctor.class));
+                .thenReturn(
+                        Optional.of(new ConnectionMetadata(HERE, "orders", "app", "app", false, "0", false, 1, false)));
+        return new Member(mock(), database, mock(DatabaseChecker.class));
     }
 
     @Test
@@ -99,8 +100,8 @@ class BranchAdmissionTest {
         assertThat(admission.admits(orders)).isFalse();
     }
 
-    private static Doctor.Vitals vitals() {
-        return new Doctor.Vitals(10, List.of("a", "b"), true, true, 0);
+    private static DatabaseChecker.Vitals vitals() {
+        return new DatabaseChecker.Vitals(10, List.of("a", "b"), true, true, 0);
     }
 
     @Test

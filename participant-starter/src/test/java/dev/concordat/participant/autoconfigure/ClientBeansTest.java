@@ -7,8 +7,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -148,7 +148,7 @@ class ClientBeansTest {
     }
 
     private static void inTransaction(ApplicationContext context, Consumer<ApplicationContext> work) {
-        BranchBook book = BranchBook.ofInitiator(new ParticipantName("travel"), false);
+        BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
         BranchScope.Binding binding = new BranchScope(
                         TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                         book,

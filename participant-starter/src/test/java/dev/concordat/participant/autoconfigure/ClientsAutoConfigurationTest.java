@@ -2,14 +2,14 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.web.ReactiveRefusal;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
+import dev.concordat.participant.propagation.NonRedirectingConnector;
+import dev.concordat.participant.propagation.NonRedirectingRequestFactory;
 import dev.concordat.participant.propagation.OutgoingCalls;
-import dev.concordat.participant.propagation.SteadyConnector;
-import dev.concordat.participant.propagation.SteadyRequestFactory;
-import dev.concordat.participant.web.ReactiveRefusal;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import feign.Capability;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,9 +61,9 @@ class ClientsAutoConfigurationTest {
     void whatBootsBuildersMakeDoesNotFollowRedirectsUnseen() {
         runner.run(context -> {
             assertThat(context.getBean(ClientHttpRequestFactoryBuilder.class).build())
-                    .isInstanceOf(SteadyRequestFactory.class);
+                    .isInstanceOf(NonRedirectingRequestFactory.class);
             assertThat(context.getBean(ClientHttpConnectorBuilder.class).build())
-                    .isInstanceOf(SteadyConnector.class);
+                    .isInstanceOf(NonRedirectingConnector.class);
         });
     }
 
@@ -72,11 +72,11 @@ class ClientsAutoConfigurationTest {
         runner.run(context -> {
             List<Object> seen = new ArrayList<>();
             ClientHttpRequestFactoryBuilder<?> factories = context.getBean(ClientHttpRequestFactoryBuilder.class);
-            assertThat(factory(factories, seen::add)).isInstanceOf(SteadyRequestFactory.class);
+            assertThat(factory(factories, seen::add)).isInstanceOf(NonRedirectingRequestFactory.class);
             assertThat(seen).hasSize(2);
             seen.clear();
             ClientHttpConnectorBuilder<?> connectors = context.getBean(ClientHttpConnectorBuilder.class);
-            assertThat(connector(connectors, seen::add)).isInstanceOf(SteadyConnector.class);
+            assertThat(connector(connectors, seen::add)).isInstanceOf(NonRedirectingConnector.class);
             assertThat(seen).hasSize(2);
         });
     }
@@ -120,7 +120,7 @@ class ClientsAutoConfigurationTest {
         runner.withPropertyValues("concordat.enabled=false").run(context -> {
             assertThat(context).doesNotHaveBean(BranchPropagationFilter.class).doesNotHaveBean(OutgoingCalls.class);
             assertThat(context.getBean(ClientHttpRequestFactoryBuilder.class).build())
-                    .isNotInstanceOf(SteadyRequestFactory.class);
+                    .isNotInstanceOf(NonRedirectingRequestFactory.class);
         });
     }
 }

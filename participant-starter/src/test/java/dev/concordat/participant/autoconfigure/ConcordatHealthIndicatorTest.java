@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.autoconfigure.DataSourceArrivals.Member;
-import dev.concordat.participant.recovery.Doctor;
-import dev.concordat.participant.resource.postgresql.ParticipatingDatabase;
+import dev.concordat.participant.autoconfigure.DataSourceRegistry.Member;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,12 +27,12 @@ class ConcordatHealthIndicatorTest {
         return new Member(mock(), database, mock());
     }
 
-    private static Doctor.Vitals vitals(int slots) {
-        return new Doctor.Vitals(slots, List.of("a", "b"), true, true, 77);
+    private static DatabaseChecker.Vitals vitals(int slots) {
+        return new DatabaseChecker.Vitals(slots, List.of("a", "b"), true, true, 77);
     }
 
     private Health health(Member... members) {
-        DataSourceArrivals arrivals = mock();
+        DataSourceRegistry arrivals = mock();
         when(arrivals.admission()).thenReturn(admission);
         when(arrivals.members()).thenReturn(List.of(members));
         return Objects.requireNonNull(new ConcordatHealthIndicator(arrivals, () -> null).health(true));

@@ -5,8 +5,8 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.concordat.participant.resource.embedded.RefusingDataSource;
-import dev.concordat.participant.resource.postgresql.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
 import java.sql.SQLException;
 import java.util.LinkedHashMap;
 import java.util.Map;

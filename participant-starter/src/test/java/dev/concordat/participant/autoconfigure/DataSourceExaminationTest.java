@@ -24,7 +24,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class DataSourceExaminationTest {
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-    private final DataSourceArrivals arrivals = mock();
+    private final DataSourceRegistry arrivals = mock();
     private final List<String> made = new ArrayList<>();
 
     private void register(String name, String scope) {

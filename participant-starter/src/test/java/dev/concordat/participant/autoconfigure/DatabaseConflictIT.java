@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;

@@ -7,10 +7,10 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Gid;
-import dev.concordat.participant.recovery.UnfitDatabaseException;
-import dev.concordat.participant.resource.postgresql.ParticipatingDatabase;
-import dev.concordat.participant.resource.postgresql.PostgresBranchResource;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;

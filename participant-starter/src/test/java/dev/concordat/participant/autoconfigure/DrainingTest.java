@@ -4,9 +4,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.resource.postgresql.HeldTransactions;
-import dev.concordat.participant.resource.postgresql.ParticipatingDatabase;
-import dev.concordat.participant.resource.postgresql.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,20 +18,20 @@ class DrainingTest {
 
     private final HeldTransactions orders = mock();
     private final HeldTransactions stock = mock();
-    private final DataSourceArrivals arrivals = mock();
+    private final DataSourceRegistry arrivals = mock();
     private final Draining draining = new Draining(arrivals, LONGEST, () -> {});
 
     DrainingTest() {
-        List<DataSourceArrivals.Member> both = List.of(holding(orders), holding(stock));
+        List<DataSourceRegistry.Member> both = List.of(holding(orders), holding(stock));
         when(arrivals.members()).thenReturn(both);
     }
 
-    private static DataSourceArrivals.Member holding(HeldTransactions held) {
+    private static DataSourceRegistry.Member holding(HeldTransactions held) {
         PostgresBranchResource resource = mock();
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
-        return new DataSourceArrivals.Member(mock(), database, mock());
+        return new DataSourceRegistry.Member(mock(), database, mock());
     }
 
     @Test

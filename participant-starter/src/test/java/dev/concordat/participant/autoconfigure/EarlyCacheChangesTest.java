@@ -2,8 +2,8 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -61,7 +61,7 @@ class EarlyCacheChangesTest {
     private static void inGlobalTransaction(Runnable work) {
         BranchScope scope = new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-                BranchBook.ofInitiator(new ParticipantName("bank"), false),
+                BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
                 Duration.ofSeconds(20),
                 System::nanoTime);
         try (BranchScope.Binding bound = scope.bind()) {

@@ -5,9 +5,9 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 
-import dev.concordat.participant.resource.embedded.RefusingDataSource;
-import dev.concordat.participant.resource.postgresql.EnlistingDataSource;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
+import dev.concordat.verification.support.ClosedPort;
 import java.util.Set;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -20,8 +20,8 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 class EnlistingPostProcessorTest {
 
     private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
-    private final DataSourceArrivals arrivals = mock();
-    private final TakingPart takingPart = new TakingPart(beans);
+    private final DataSourceRegistry arrivals = mock();
+    private final EnlistmentStatus takingPart = new EnlistmentStatus(beans);
     private final EnlistingPostProcessor processor = new EnlistingPostProcessor(
             beans, new Exclusions(null, Set.of("reports")), () -> arrivals, mock(), takingPart);
     private final DataSource server =

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.autoconfigure.DataSourceArrivals.Member;
-import dev.concordat.participant.resource.postgresql.ParticipatingDatabase;
+import dev.concordat.participant.autoconfigure.DataSourceRegistry.Member;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.IntStream;

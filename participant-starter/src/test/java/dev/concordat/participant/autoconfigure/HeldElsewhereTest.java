@@ -5,13 +5,13 @@ import static org.mockito.ArgumentMatchers.any;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.branch.Gid;
-import dev.concordat.participant.client.CoordinatorClient;
-import dev.concordat.participant.recovery.Doctor;
-import dev.concordat.participant.resource.postgresql.HeldTransactions;
-import dev.concordat.participant.resource.postgresql.ParticipatingDatabase;
-import dev.concordat.participant.resource.postgresql.PostgresBranchResource;
-import dev.concordat.participant.web.Holders.Holder;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.web.Holders.Holder;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
@@ -30,7 +30,7 @@ class HeldElsewhereTest {
 
     private final PostgresBranchResource resource = mock();
     private final HeldTransactions held = mock();
-    private final DataSourceArrivals arrivals = mock();
+    private final DataSourceRegistry arrivals = mock();
     private final CoordinatorClient coordinators = mock();
     private final HeldElsewhere holders = holders(PrepareMode.ON_REQUEST);
 
@@ -40,7 +40,7 @@ class HeldElsewhereTest {
         when(resource.held()).thenReturn(held);
         when(resource.holderElsewhere(ID)).thenReturn(Optional.of("i-2"));
         when(arrivals.members())
-                .thenReturn(List.of(new DataSourceArrivals.Member(mock(), database, mock(Doctor.class))));
+                .thenReturn(List.of(new DataSourceRegistry.Member(mock(), database, mock(DatabaseChecker.class))));
     }
 
     private HeldElsewhere holders(PrepareMode prepare) {

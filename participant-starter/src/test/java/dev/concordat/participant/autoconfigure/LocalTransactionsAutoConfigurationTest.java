@@ -2,11 +2,11 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.AbortCause;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
-import dev.concordat.participant.resource.postgresql.BranchEnlistment;
-import dev.concordat.participant.resource.postgresql.EnlistingDataSource;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.BranchEnlistment;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.testapp.EmptyTransactionManager;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -59,7 +59,7 @@ class LocalTransactionsAutoConfigurationTest {
                 .postProcessBeforeInitialization(manager, "manager");
         BranchScope scope = new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-                BranchBook.ofInitiator(new ParticipantName("travel"), false),
+                BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ofMinutes(1),
                 System::nanoTime);
         try (BranchScope.Binding bound = scope.bind()) {

@@ -9,8 +9,8 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.delivery.Delivery;
-import dev.concordat.participant.recovery.CoordinatorContact;
+import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,7 @@ class ParticipantLifecycleTest {
     private static final int BOUND = 10_000;
 
     private final ApplicationContext context = new StaticApplicationContext();
-    private final DataSourceArrivals arrivals = mock();
+    private final DataSourceRegistry arrivals = mock();
     private final BranchAdmission admission = mock();
     private final Runnable resolver = mock();
     private final Runnable started = mock();

@@ -2,10 +2,10 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.context.LocalTransactions;
+import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.StreamSupport;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;

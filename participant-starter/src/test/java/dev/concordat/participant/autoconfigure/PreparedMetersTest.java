@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.recovery.Doctor;
-import dev.concordat.participant.recovery.ParticipantMetric;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,8 @@ class PreparedMetersTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    private static Doctor saw(Doctor.@Nullable Vitals vitals) {
-        Doctor doctor = mock();
+    private static DatabaseChecker saw(DatabaseChecker.@Nullable Vitals vitals) {
+        DatabaseChecker doctor = mock();
         when(doctor.last()).thenReturn(vitals);
         return doctor;
     }
@@ -28,8 +28,8 @@ class PreparedMetersTest {
 
     @Test
     void theTightestDatabaseIsShown() {
-        Doctor.Vitals wide = new Doctor.Vitals(3, List.of(), true, true, 50);
-        Doctor.Vitals tight = new Doctor.Vitals(4, List.of("a", "b"), true, true, 7);
+        DatabaseChecker.Vitals wide = new DatabaseChecker.Vitals(3, List.of(), true, true, 50);
+        DatabaseChecker.Vitals tight = new DatabaseChecker.Vitals(4, List.of("a", "b"), true, true, 7);
         new PreparedMeters(() -> List.of(saw(wide), saw(null), saw(tight))).bindTo(registry);
 
         assertThat(shown(ParticipantMetric.SLOTS_USED)).isEqualTo(2);

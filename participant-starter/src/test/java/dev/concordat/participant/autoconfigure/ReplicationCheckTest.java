@@ -2,7 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.recovery.Diagnosis;
+import dev.concordat.participant.internal.recovery.Diagnosis;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

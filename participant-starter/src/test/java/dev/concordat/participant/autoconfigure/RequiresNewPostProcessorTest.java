@@ -3,9 +3,9 @@ package dev.concordat.participant.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.GlobalTransactional;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
-import dev.concordat.participant.context.LocalTransactions;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.testapp.EmptyTransactionManager;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -36,7 +36,7 @@ class RequiresNewPostProcessorTest {
     private final RequiresNewPostProcessor processor = new RequiresNewPostProcessor();
     private final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-            BranchBook.ofInitiator(new ParticipantName("travel"), false),
+            BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofMinutes(1),
             System::nanoTime);
 

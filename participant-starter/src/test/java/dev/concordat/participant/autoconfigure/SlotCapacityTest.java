@@ -5,9 +5,9 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.recovery.Doctor;
-import dev.concordat.participant.resource.postgresql.DatabaseIdentity;
-import dev.concordat.participant.resource.postgresql.Introduction;
+import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,20 +20,20 @@ class SlotCapacityTest {
 
     private final SlotCapacity capacity = new SlotCapacity(2);
 
-    private static DataSourceArrivals.Member pool(String name, int size, int slots, long serverStart) {
-        Introduction introduction = mock();
+    private static DataSourceRegistry.Member pool(String name, int size, int slots, long serverStart) {
+        ConnectionMetadata introduction = mock();
         when(introduction.database()).thenReturn(new DatabaseIdentity("server", name.hashCode(), serverStart));
-        DataSourceArrivals.Member member = mock(RETURNS_DEEP_STUBS);
+        DataSourceRegistry.Member member = mock(RETURNS_DEEP_STUBS);
         when(member.source()).thenReturn(name);
         when(member.connections().applicationSize()).thenReturn(size);
-        when(member.doctor().last()).thenReturn(new Doctor.Vitals(slots, List.of(), true, true, 0));
+        when(member.doctor().last()).thenReturn(new DatabaseChecker.Vitals(slots, List.of(), true, true, 0));
         when(member.database().introduction()).thenReturn(Optional.of(introduction));
         return member;
     }
 
     @Test
     void addsUpThePoolsOfOneServerAndWarnsOnce(CapturedOutput output) {
-        List<DataSourceArrivals.Member> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
+        List<DataSourceRegistry.Member> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
 
         capacity.check(pools);
         capacity.check(pools);

@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.mockito.Mockito.mock;
 
 import com.zaxxer.hikari.HikariConfig;
-import dev.concordat.participant.resource.postgresql.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.testapp.ScriptedDatabase;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.resource.postgresql.Databases;
-import dev.concordat.participant.resource.postgresql.Introductions;
-import dev.concordat.participant.resource.postgresql.SlotGate;
+import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
+import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.SlotGate;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -27,15 +27,15 @@ class UnmadeDataSourceTest {
     private static final BranchKey KEY = new BranchKey(TransactionId.of(0, new byte[10]), new BranchId("1"));
 
     private final DefaultListableBeanFactory beans = new DefaultListableBeanFactory();
-    private final Databases databases = new Databases(new Introductions());
-    private final DataSourceArrivals arrivals = new DataSourceArrivals(
+    private final Databases databases = new Databases(new ConnectionMetadataCache());
+    private final DataSourceRegistry arrivals = new DataSourceRegistry(
             databases,
             (phaseTwo, connections) -> {
                 throw new AssertionError("nothing takes part");
             },
             (started, giveUp) -> {},
             completed -> {},
-            new DataSourceArrivals.Settings(
+            new DataSourceRegistry.Settings(
                     1,
                     Duration.ofSeconds(1),
                     new SlotGate(new SlotGate.Bounds(0, Duration.ZERO, Duration.ZERO)),

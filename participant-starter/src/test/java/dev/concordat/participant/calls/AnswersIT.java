@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.PostgresServer;
 import java.net.Authenticator;
 import java.net.PasswordAuthentication;
 import java.net.URI;

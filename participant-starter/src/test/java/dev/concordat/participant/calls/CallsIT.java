@@ -6,19 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
+import dev.concordat.participant.propagation.NonRedirectingRequestFactory;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagatingHttpClient;
 import dev.concordat.participant.propagation.PropagationHosts;
-import dev.concordat.participant.propagation.SteadyRequestFactory;
 import dev.concordat.participant.testapp.HotelService;
 import dev.concordat.participant.testapp.Journeys;
 import dev.concordat.participant.testapp.Notes;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.PostgresServer;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -283,7 +283,7 @@ class CallsIT {
                     };
             HttpClientSettings still = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             return RestClient.builder()
-                    .requestFactory(new SteadyRequestFactory(builder.build(), () -> builder.build(still), true))
+                    .requestFactory(new NonRedirectingRequestFactory(builder.build(), () -> builder.build(still), true))
                     .requestInterceptor(travel.bean(BranchPropagationInterceptor.class))
                     .build();
         }
@@ -349,8 +349,8 @@ class CallsIT {
         void losesNoVoteByALoadBalancedClient(boolean balancedBelow) throws Exception {
             ClientHttpRequestFactoryBuilder<?> jdk = ClientHttpRequestFactoryBuilder.jdk();
             HttpClientSettings still = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
-            RestClient client =
-                    balanced(new SteadyRequestFactory(jdk.build(), () -> jdk.build(still), true), balancedBelow);
+            RestClient client = balanced(
+                    new NonRedirectingRequestFactory(jdk.build(), () -> jdk.build(still), true), balancedBelow);
             journeys.run(() -> assertThat(client.post()
                             .uri("http://hotels/see-other/room")
                             .retrieve()

@@ -2,8 +2,8 @@ package dev.concordat.participant.hibernate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import jakarta.persistence.Cacheable;
@@ -94,7 +94,7 @@ class CacheLocksTest {
     private List<TransactionSynchronization> inBranch(Consumer<Session> work) {
         BranchScope scope = new BranchScope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
-                BranchBook.ofInitiator(new ParticipantName("app"), false),
+                BranchRegistry.ofInitiator(new ParticipantName("app"), false),
                 Duration.ofMinutes(1),
                 System::nanoTime);
         BranchScope.Binding binding = scope.bind();

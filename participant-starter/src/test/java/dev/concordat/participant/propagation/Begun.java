@@ -1,9 +1,9 @@
 package dev.concordat.participant.propagation;
 
-import dev.concordat.participant.branch.AbortCause;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.branch.Conclusion;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -18,7 +18,7 @@ final class Begun implements AutoCloseable {
 
     static final URI HOTEL = URI.create("http://localhost/rooms");
 
-    final BranchBook book = BranchBook.ofInitiator(new ParticipantName("travel"), false);
+    final BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
     final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), book, Duration.ofMinutes(5), System::nanoTime);
     final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));

@@ -137,7 +137,7 @@ class BranchPropagationFilterTest {
     void aRedirectWithoutEndIsGivenUpAfterTenHops() {
         ExchangeFunction loop = out -> Mono.deferContextual(context -> {
             sent.add(out);
-            SteadyConnectorTest.leaveRedirectsToUs(context.get(SteadyConnector.Answering.class));
+            NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.Answering.class));
             return Mono.just(answer(302, "/rooms", Integer.toString(sent.size())));
         });
 
@@ -156,8 +156,8 @@ class BranchPropagationFilterTest {
                     ? "1"
                     : TransactionHeader.parse(header).branch().value();
             ClientResponse response = sent.size() == 1 ? answer(first, location, branch) : answer(200, null, branch);
-            if (redirectsOurs && context.hasKey(SteadyConnector.Answering.class)) {
-                SteadyConnectorTest.leaveRedirectsToUs(context.get(SteadyConnector.Answering.class));
+            if (redirectsOurs && context.hasKey(NonRedirectingConnector.Answering.class)) {
+                NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.Answering.class));
             }
             return Mono.just(response);
         });

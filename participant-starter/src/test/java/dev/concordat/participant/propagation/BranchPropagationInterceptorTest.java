@@ -132,7 +132,7 @@ class BranchPropagationInterceptorTest {
     void aRedirectWithoutEndIsGivenUpAfterTenHops() throws IOException {
         ClientHttpRequestExecution loop = (out, body) -> {
             sent.add(Sent.of(out, body));
-            return new StillResponse(answer(302, "/rooms", Integer.toString(sent.size())), true);
+            return new DeferredResponse(answer(302, "/rooms", Integer.toString(sent.size())), true);
         };
 
         assertThat(interceptor.intercept(request, new byte[0], loop).getStatusCode())
@@ -149,7 +149,7 @@ class BranchPropagationInterceptorTest {
                     : TransactionHeader.parse(out.getHeaders().getFirst(TransactionHeader.NAME))
                             .branch()
                             .value();
-            return new StillResponse(
+            return new DeferredResponse(
                     sent.size() == 1 ? answer(first, location, branch) : answer(200, null, branch), follows);
         };
     }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -47,7 +47,7 @@ class LateAnswerTest {
     private static final URI ADDRESS = URI.create("http://localhost/rooms");
     private static final String VOTES = "\"1\";participant=\"hotel\";vote=prepared";
 
-    private final BranchBook book = BranchBook.ofInitiator(new ParticipantName("travel"), false);
+    private final BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
     private final BranchScope.Binding binding = new BranchScope(
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                     book,

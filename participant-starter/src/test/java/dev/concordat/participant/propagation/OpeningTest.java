@@ -7,8 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
@@ -79,7 +79,7 @@ class OpeningTest {
     void nobodyIsCalledWhenTheTimeIsUp() {
         BranchScope late = new BranchScope(
                 begun.scope.transaction(),
-                BranchBook.ofInitiator(new ParticipantName("travel"), false),
+                BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ZERO,
                 () -> 0);
 

@@ -2,8 +2,8 @@ package dev.concordat.participant.propagation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.AbortCause;
-import dev.concordat.participant.branch.Conclusion;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.Conclusion;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import java.net.URI;

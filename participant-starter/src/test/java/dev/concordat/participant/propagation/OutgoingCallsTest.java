@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.StrayThreadException;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.net.URI;
@@ -20,7 +20,7 @@ class OutgoingCallsTest {
 
     private final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-            BranchBook.ofInitiator(new ParticipantName("travel"), false),
+            BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(10),
             System::nanoTime);
     private final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));

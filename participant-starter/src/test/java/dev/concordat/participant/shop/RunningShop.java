@@ -2,7 +2,7 @@ package dev.concordat.participant.shop;
 
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
-import dev.concordat.testing.Database;
+import dev.concordat.verification.support.Database;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,7 +1,7 @@
 package dev.concordat.participant.testapp;
 
-import dev.concordat.testing.Database;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

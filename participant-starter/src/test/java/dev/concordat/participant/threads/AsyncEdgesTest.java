@@ -3,8 +3,8 @@ package dev.concordat.participant.threads;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class AsyncEdgesTest {
     private final List<Runnable> given = new ArrayList<>();
     private final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-            BranchBook.ofInitiator(new ParticipantName("travel"), false),
+            BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofMillis(1),
             System::nanoTime);
 

@@ -2,8 +2,8 @@ package dev.concordat.participant.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import io.micrometer.context.ContextRegistry;
@@ -23,7 +23,7 @@ class BranchScopeAccessorTest {
     private static BranchScope scope() {
         return new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-                BranchBook.ofInitiator(new ParticipantName("travel"), false),
+                BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
                 Duration.ofMinutes(1),
                 System::nanoTime);
     }

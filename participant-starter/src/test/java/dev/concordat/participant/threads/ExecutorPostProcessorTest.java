@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.StrayThreadException;
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -43,7 +43,7 @@ class ExecutorPostProcessorTest {
     private final ExecutorPostProcessor processor = new ExecutorPostProcessor(() -> Set.of("mine"));
     private final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-            BranchBook.ofInitiator(new ParticipantName("travel"), false),
+            BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofMinutes(1),
             System::nanoTime);
 

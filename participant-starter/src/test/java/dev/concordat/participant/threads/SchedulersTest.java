@@ -2,8 +2,8 @@ package dev.concordat.participant.threads;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.branch.BranchBook;
-import dev.concordat.participant.context.BranchScope;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -25,7 +25,7 @@ class SchedulersTest {
 
     private final BranchScope scope = new BranchScope(
             TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-            BranchBook.ofInitiator(new ParticipantName("travel"), false),
+            BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
             Duration.ofSeconds(20),
             System::nanoTime);
     private final ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();

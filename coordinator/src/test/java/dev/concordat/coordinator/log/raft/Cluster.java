@@ -4,7 +4,7 @@ import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.NodeVitals;
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.support.Ports;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

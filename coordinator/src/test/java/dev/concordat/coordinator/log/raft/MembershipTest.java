@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.MembershipChange;
-import dev.concordat.testing.ClosedPort;
+import dev.concordat.verification.support.ClosedPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

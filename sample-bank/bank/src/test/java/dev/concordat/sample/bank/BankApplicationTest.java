@@ -2,8 +2,8 @@ package dev.concordat.sample.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.testing.Database;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -1,8 +1,8 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.sample.stack.Practice;
-import dev.concordat.sample.stack.Stack;
-import dev.concordat.sample.stack.StackPlan;
+import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.stack.StackPlan;
+import dev.concordat.verification.stack.TrainingRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -66,7 +66,7 @@ final class Demo {
     private Stack start() {
         StackPlan plan = new StackPlan(settings.repository(), settings.logs(), settings.ports());
         Stopwatch watch = new Stopwatch();
-        if (Practice.hold(settings.repository(), said -> terminal.line(terminal.quiet(said)))) {
+        if (TrainingRun.hold(settings.repository(), said -> terminal.line(terminal.quiet(said)))) {
             started("AOT cache", "created", watch);
         }
         terminal.line(terminal.quiet("Starting PostgreSQL, the coordinators and the services"));

@@ -1,7 +1,7 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.sample.stack.StackPorts;
-import dev.concordat.testing.Ports;
+import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.support.Ports;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package dev.concordat.sample.demo;
 
-import dev.concordat.sample.stack.Cluster;
-import dev.concordat.sample.stack.Findings;
-import dev.concordat.sample.stack.Load;
-import dev.concordat.sample.stack.ReplyCount;
-import dev.concordat.sample.stack.Stack;
-import dev.concordat.testing.JavaProcess;
+import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.stack.Findings;
+import dev.concordat.verification.stack.Load;
+import dev.concordat.verification.stack.ReplyCount;
+import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.support.JavaProcess;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

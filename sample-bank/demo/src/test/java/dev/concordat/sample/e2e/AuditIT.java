@@ -2,9 +2,9 @@ package dev.concordat.sample.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.sample.stack.AuditCommand;
-import dev.concordat.testing.ClosedPort;
-import dev.concordat.testing.Database;
+import dev.concordat.verification.stack.AuditCommand;
+import dev.concordat.verification.support.ClosedPort;
+import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

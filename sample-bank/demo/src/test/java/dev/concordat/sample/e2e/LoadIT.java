@@ -2,7 +2,7 @@ package dev.concordat.sample.e2e;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.sample.stack.Load;
+import dev.concordat.verification.stack.Load;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;

@@ -3,8 +3,8 @@ package dev.concordat.sample.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.sample.LockTimeouts;
-import dev.concordat.testing.Database;
-import dev.concordat.testing.PostgresServer;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,0 +1,61 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.protocol.AbortRequest;
+import dev.concordat.protocol.TransactionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Aborts undecided transactions. It lists no branches: their participants receive the abort with their next inquiry, and a listed
+ * participant that accepts no deliveries would keep the transaction open.
+ */
+@Command(
+        name = "abort",
+        description = {
+            "abort undecided transactions, so that their prepared branches release their locks",
+            "Never undoes a commit, and may be repeated. An initiator that is still running fails when it tries to commit."
+        })
+final class AbortCommand implements ShellCommand {
+
+    @Parameters(paramLabel = "ID", arity = "1..*", description = "a transaction id, as listed by status")
+    private List<String> ids = new ArrayList<>();
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "for the transaction's timeline")
+    private String reason = "aborted from the command line";
+
+    /** The result for programs. */
+    record Document(List<Result> transactions) {}
+
+    record Result(String transaction, boolean aborted, String detail) {}
+
+    @Override
+    public Verdict run(Session session) {
+        List<TransactionId> transactions = ids.stream().map(Transactions::id).toList();
+        String body = new JsonMapper().writeValueAsString(new AbortRequest(reason, List.of()));
+        List<Result> results =
+                transactions.stream().map(id -> abort(session, id, body)).toList();
+        if (results.stream().noneMatch(Result::aborted) && results.size() == 1) {
+            throw new ClientFailure(results.getFirst().detail().replaceAll("\\.$", ""), "Nothing was changed");
+        }
+        session.print(new Document(results), () -> results.stream()
+                .map(result -> Paragraph.of(result.transaction() + ": " + result.detail(), ""))
+                .collect(Collectors.joining()));
+        return results.stream().allMatch(Result::aborted) ? Verdict.CLEAN : Verdict.WARNINGS;
+    }
+
+    private static Result abort(Session session, TransactionId id, String body) {
+        Answer answer = session.coordinators().post("v1/transactions/" + id + "/abort", "transaction", body);
+        return answer.isProblem()
+                ? new Result(id.value(), false, String.valueOf(answer.failure().getMessage()))
+                : new Result(id.value(), true, "Aborted. Participants roll back at their next inquiry.");
+    }
+}

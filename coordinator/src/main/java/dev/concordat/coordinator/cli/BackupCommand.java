@@ -1,0 +1,101 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.coordinator.log.BackupCodec;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The coordinators' state as a file that can be restored. */
+@Command(
+        name = "backup",
+        description = {
+            "save the coordinators' state to a file, and verify that it can be restored",
+            "The file gets its final name only when it is complete."
+        })
+final class BackupCommand implements ShellCommand {
+
+    private static final long KILOBYTE = 1024;
+
+    @Option(names = "--to", required = true, paramLabel = "FILE", description = "the file to write")
+    private Path to = Path.of("");
+
+    @Option(names = "--force", description = "overwrite an existing file")
+    private boolean force;
+
+    /** The result for programs. */
+    record Document(String file, long bytes) {}
+
+    @Override
+    public Verdict run(Session session) {
+        Path target = to.toAbsolutePath().normalize();
+        Path directory = target.getParent();
+        if (directory == null || Files.isDirectory(target)) {
+            throw new ClientFailure(to + " is a directory", "Name a file in it");
+        }
+        if (!Files.isDirectory(directory)) {
+            throw new ClientFailure("There is no directory " + directory, "Create it first");
+        }
+        if (!force && Files.exists(target)) {
+            throw taken();
+        }
+        try {
+            Path part = Files.createTempFile(directory, "." + target.getFileName(), ".part");
+            try {
+                session.coordinators().download("v1/cluster/backup", part, bytes -> session.err()
+                        .println(bytes / KILOBYTE + " KB so far"));
+                if (!BackupCodec.isWhole(part)) {
+                    throw new ClientFailure("The download is damaged or truncated, and was discarded", "Try again");
+                }
+                moved(part, target);
+                Document document = new Document(target.toString(), Files.size(target));
+                session.print(document, () -> text(document));
+                return Verdict.CLEAN;
+            } finally {
+                Files.deleteIfExists(part);
+            }
+        } catch (IOException e) {
+            throw new ClientFailure(
+                    "The file " + to + " cannot be written: " + e,
+                    "Check the write permission and the free disk space");
+        }
+    }
+
+    private ClientFailure taken() {
+        return new ClientFailure("There is a file " + to, "Name another one, or replace it by --force");
+    }
+
+    private void moved(Path part, Path target) throws IOException {
+        try (FileChannel file = FileChannel.open(part, StandardOpenOption.WRITE)) {
+            file.force(true);
+        }
+        if (force) {
+            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            return;
+        }
+        try {
+            // A link, unlike a move, never takes the place of a file that has come meanwhile.
+            Files.createLink(target, part);
+        } catch (FileAlreadyExistsException meanwhile) {
+            throw taken();
+        } catch (UnsupportedOperationException none) {
+            Files.move(part, target);
+        }
+    }
+
+    private static String text(Document document) {
+        return "Saved and checked: " + document.file() + ", " + (document.bytes() + KILOBYTE - 1) / KILOBYTE + " KB.\n"
+                + Paragraph.of(
+                        "It contains every decision made before now, and is for recovery from the loss of all"
+                                + " nodes; see docs/operations.md, Backup and restore.",
+                        "");
+    }
+}

@@ -1,0 +1,141 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.TransactionReader;
+import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.internal.DurationText;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** A page of transactions. */
+@Command(name = "list", description = "list transactions, newest first; all given criteria must match")
+final class ListCommand implements ShellCommand {
+
+    @Option(
+            names = "--status",
+            paramLabel = "STATUS",
+            description = "active, committing, committed, aborting or aborted")
+    private @Nullable String status;
+
+    @Option(names = "--participant", paramLabel = "NAME", description = "with a branch of this participant")
+    private @Nullable String participant;
+
+    @Option(names = "--name", paramLabel = "NAME", description = "that was begun under this name")
+    private @Nullable String name;
+
+    @Option(names = "--older-than", paramLabel = "DURATION", description = "such as 90s, 5m, 2h or PT5M")
+    private @Nullable String olderThan;
+
+    @Option(names = "--limit", paramLabel = "NUMBER", description = "maximum number of results, up to 500 (50)")
+    private @Nullable String limit;
+
+    @Option(names = "--after", paramLabel = "ID", description = "the page after this transaction")
+    private @Nullable String after;
+
+    @Override
+    public Verdict run(Session session) {
+        Answer page = session.coordinators().get("v1/transactions" + query(), "items");
+        if (page.isProblem()) {
+            throw page.failure();
+        }
+        List<TransactionView> views = page.body()
+                .path("items")
+                .valueStream()
+                .map(TransactionReader::view)
+                .toList();
+        String next = page.body().path("next").asString("");
+        session.print(page.body(), () -> text(views, session.now()) + hints(views, next, session));
+        return Verdict.CLEAN;
+    }
+
+    private String query() {
+        List<String> parts = new ArrayList<>();
+        add(parts, "status", status == null ? null : status.toLowerCase(Locale.ROOT));
+        add(parts, "participant", participant);
+        add(parts, "name", name);
+        add(parts, "olderThan", olderThan == null ? null : duration(olderThan));
+        add(parts, "limit", limit);
+        add(parts, "after", after);
+        return parts.isEmpty() ? "" : "?" + String.join("&", parts);
+    }
+
+    private static void add(List<String> parts, String parameter, @Nullable String value) {
+        if (value != null) {
+            parts.add(parameter + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Converts to ISO-8601, which coordinators of every version accept. */
+    static String duration(String text) {
+        try {
+            return DurationText.parse(text).toString();
+        } catch (IllegalArgumentException malformed) {
+            throw new ClientFailure(
+                    "--older-than=" + text + " is not a duration", "Write it with its unit, such as 90s, 5m or 2h");
+        }
+    }
+
+    static String text(List<TransactionView> views, Instant now) {
+        if (views.isEmpty()) {
+            return "No transaction matches.\n";
+        }
+        Table table = new Table("transaction", "status", ">age", ">branches", "waits for", "name");
+        views.forEach(view -> table.row(
+                view.transaction(),
+                view.status(),
+                Ages.since(view.createdAt(), now),
+                view.branches().size(),
+                waitsFor(view),
+                Objects.requireNonNullElse(view.name(), "")));
+        return table.toString();
+    }
+
+    private static String waitsFor(TransactionView view) {
+        if (view.decision() == null) {
+            return "its decision";
+        }
+        String open = view.branches().stream()
+                .filter(Waiting::isOpen)
+                .map(branch -> branch.participant() + (Waiting.isHazard(branch) ? " (HAZARD)" : ""))
+                .distinct()
+                .collect(Collectors.joining(", "));
+        return open.isEmpty() ? "-" : open;
+    }
+
+    private String hints(List<TransactionView> views, String next, Session session) {
+        List<Next> steps = new ArrayList<>();
+        views.stream()
+                .filter(view -> view.branches().stream().anyMatch(Waiting::isOpen) && view.decision() != null)
+                .reduce((newer, older) -> older)
+                .ifPresent(view -> steps.add(Next.of(
+                        "See the oldest waiting transaction, and what to do about it:", "show", view.transaction())));
+        if (!next.isEmpty()) {
+            List<String> more = new ArrayList<>(List.of("list"));
+            option(more, "status", status);
+            option(more, "participant", participant);
+            option(more, "name", name);
+            option(more, "older-than", olderThan);
+            option(more, "limit", limit);
+            more.add("--after=" + next);
+            steps.add(new Next("There are more:", more));
+        }
+        return steps.isEmpty() ? "" : Next.texts(steps, session.invocation());
+    }
+
+    private static void option(List<String> words, String option, @Nullable String value) {
+        if (value != null) {
+            words.add("--" + option + "=" + value);
+        }
+    }
+}

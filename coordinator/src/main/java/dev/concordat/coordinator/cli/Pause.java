@@ -1,0 +1,19 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import java.time.Duration;
+
+/** Waits between two looks. */
+final class Pause {
+
+    private Pause() {}
+
+    static void of(Duration duration) {
+        try {
+            Thread.sleep(duration);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ClientFailure("It was interrupted", "Try again");
+        }
+    }
+}

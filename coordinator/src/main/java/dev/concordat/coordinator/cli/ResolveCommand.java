@@ -1,0 +1,125 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Printable;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.ResolveRequest;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
+import java.io.Console;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Gives up on a branch, with what the operator found. */
+@Command(
+        name = "resolve",
+        description = {
+            "resolve a branch whose participant can never acknowledge, by recording the outcome that" + " you found",
+            "A last resort: nothing is sent to the participant, and it cannot be undone. Run show ID" + " first."
+        })
+final class ResolveCommand implements ShellCommand {
+
+    private static final String COMMITTED = "committed";
+    private static final String ABORTED = "aborted";
+
+    @Parameters(index = "0", paramLabel = "ID", description = "the transaction id")
+    private String id = "";
+
+    @Parameters(index = "1", paramLabel = "BRANCH", description = "the branch id, as printed by show")
+    private String branch = "";
+
+    @Option(
+            names = "--outcome",
+            required = true,
+            paramLabel = "committed|aborted",
+            description = "whether the work of the branch is in the participant's data")
+    private String outcome = "";
+
+    @Option(names = "--reason", required = true, paramLabel = "TEXT", description = "what you found; kept permanently")
+    private String reason = "";
+
+    @Option(names = "--yes", description = "do not prompt for confirmation")
+    private boolean sure;
+
+    @Override
+    public Verdict run(Session session) {
+        outcome = outcome.toLowerCase(Locale.ROOT);
+        if (!outcome.equals(COMMITTED) && !outcome.equals(ABORTED)) {
+            throw new ClientFailure(
+                    "--outcome must be the outcome that you found in the participant's data",
+                    "Write committed or aborted");
+        }
+        if (reason.isBlank() || reason.equals(Advice.REASON)) {
+            throw new ClientFailure("--reason is blank", "Describe what you found: it is kept for later reference");
+        }
+        TransactionId transaction = Transactions.id(id);
+        TransactionView view = Transactions.find(session, transaction);
+        BranchView found = view.branches().stream()
+                .filter(one -> one.branch().equals(branch))
+                .findFirst()
+                .orElseThrow(() -> new ClientFailure(
+                        "The transaction has no branch " + branch,
+                        "It has "
+                                + String.join(
+                                        ", ",
+                                        view.branches().stream()
+                                                .map(BranchView::branch)
+                                                .toList())));
+        if (view.decision() == null) {
+            throw new ClientFailure(
+                    "Nothing is decided yet, so there is nothing to resolve",
+                    "Run show " + transaction + " for its state");
+        }
+        if (found.state().equals(COMMITTED) || found.state().equals(ABORTED)) {
+            throw new ClientFailure(
+                    "Branch " + branch + " does not need to be resolved: it is " + found.state(), "Nothing was done");
+        }
+        if (Waiting.isOpen(found)) {
+            session.err().println(Printable.of(meaning(view, found, outcome)));
+            confirm(session);
+        }
+        TransactionView after = Transactions.known(
+                session,
+                transaction,
+                session.coordinators()
+                        .post(
+                                "v1/transactions/" + transaction + "/branches/" + found.branch() + "/resolve",
+                                "transaction",
+                                new JsonMapper().writeValueAsString(new ResolveRequest(outcome, reason))));
+        session.print(
+                after,
+                () -> "Done: branch " + found.branch() + " counts as " + outcome + ".\n\n"
+                        + TransactionText.of(after, session.now(), session.invocation()));
+        return Transactions.verdict(after);
+    }
+
+    /** What it is to resolve a branch so. */
+    static String meaning(TransactionView view, BranchView branch, String outcome) {
+        String decision = String.valueOf(view.decision());
+        boolean contradicts = !outcome.startsWith(decision);
+        return "The decision is to " + decision + ". You state that branch " + branch.branch() + " of "
+                + branch.participant() + " is " + outcome + " there. " + branch.participant()
+                + " is not notified, its data is not changed, and this cannot be undone."
+                + (contradicts
+                        ? " This contradicts the decision: the transaction has then taken effect in part, and you"
+                                + " must repair the data."
+                        : "");
+    }
+
+    private void confirm(Session session) {
+        session.err().flush();
+        if (!sure && !agrees(System.console())) {
+            throw new ClientFailure("Nothing was done", "Check it again with the show command");
+        }
+    }
+
+    /** A script has nobody to ask. */
+    private static boolean agrees(@Nullable Console console) {
+        return console == null || !console.isTerminal() || "yes".equals(console.readLine("Type yes to go on: "));
+    }
+}

@@ -1,0 +1,80 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.client.Invocation;
+import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.coordinator.cli.client.Printable;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.TransactionView;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
+import org.jspecify.annotations.Nullable;
+
+/** One transaction for people. */
+final class TransactionText {
+
+    private TransactionText() {}
+
+    static String of(TransactionView view, Instant now, Invocation invocation) {
+        StringBuilder text = new StringBuilder("transaction " + view.transaction()
+                + (view.name() == null ? "" : " (" + Printable.of(view.name()) + ")")
+                + "  " + view.status().toUpperCase(java.util.Locale.ROOT)
+                + (view.reason() == null ? "" : ", " + view.reason())
+                + "\n" + Advice.meaning(view) + "\n");
+        text.append("begun ").append(when(view.createdAt(), now));
+        if (view.decidedAt() != null) {
+            text.append(", decided ").append(when(view.decidedAt(), now));
+        }
+        if (view.completedAt() != null) {
+            text.append(", complete ").append(when(view.completedAt(), now));
+        }
+        text.append("\n\n").append(branches(view, now));
+        view.branches().stream()
+                .filter(branch -> branch.lastError() != null && Waiting.isOpen(branch))
+                .forEach(branch -> text.append("\n")
+                        .append(Paragraph.of("Branch " + branch.branch() + ", last error: " + branch.lastError(), "")));
+        return text.append("\n")
+                .append(timeline(view, now))
+                .append(Next.texts(Advice.of(view, now), invocation))
+                .toString();
+    }
+
+    private static String branches(TransactionView view, Instant now) {
+        if (view.branches().isEmpty()) {
+            return "no branches\n";
+        }
+        Table table = new Table("branch", "participant", "vote", "state", ">attempts", "next attempt");
+        view.branches().stream()
+                .sorted(Comparator.comparing(branch -> !Waiting.isOpen(branch)))
+                .forEach(branch -> table.row(
+                        branch.branch(),
+                        branch.participant(),
+                        branch.vote() == null ? "-" : branch.vote(),
+                        branch.state(),
+                        branch.attempts(),
+                        next(branch, now)));
+        return table.toString();
+    }
+
+    private static String next(BranchView branch, Instant now) {
+        @Nullable Instant next = branch.nextAttemptAt();
+        if (!Waiting.isOpen(branch) || next == null) {
+            return Waiting.isHazard(branch) ? "by an operator only" : "-";
+        }
+        return next.isAfter(now) ? "in " + Ages.since(now, next) : "now";
+    }
+
+    private static String timeline(TransactionView view, Instant now) {
+        Table table = new Table("when", ">ago", "what");
+        view.timeline()
+                .forEach(event -> table.row(
+                        event.at().truncatedTo(ChronoUnit.SECONDS),
+                        Ages.since(event.at(), now),
+                        event.event() + (event.detail() == null ? "" : ": " + event.detail())));
+        return table.toString();
+    }
+
+    private static String when(Instant then, Instant now) {
+        return then.isAfter(now) ? "just now" : Ages.since(then, now) + " ago";
+    }
+}

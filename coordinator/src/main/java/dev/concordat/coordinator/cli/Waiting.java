@@ -1,0 +1,78 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.TransactionView;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one participant has not acknowledged of what is decided.
+ *
+ * @param hazards how many of the branches wait for an operator
+ * @param since when the oldest of them was decided
+ * @param oldest transaction, a hazard's if there is one
+ * @param lastError of the oldest one that has any
+ */
+record Waiting(
+        String participant,
+        int branches,
+        int hazards,
+        Instant since,
+        String oldest,
+        @Nullable String lastError) {
+
+    private static final Comparator<Waiting> WORST_FIRST = Comparator.comparing(
+                    (Waiting waiting) -> waiting.hazards > 0)
+            .reversed()
+            .thenComparing(Waiting::since);
+
+    /** Whether it has to be told of the branch. */
+    static boolean isOpen(BranchView branch) {
+        return isHazard(branch)
+                || branch.state().equals("prepared")
+                || branch.state().equals("enlisted");
+    }
+
+    static boolean isHazard(BranchView branch) {
+        return branch.state().equals("hazard");
+    }
+
+    /** Of each participant that something waits for, the worst first. */
+    static List<Waiting> of(List<TransactionView> decided) {
+        SortedMap<String, Waiting> found = new TreeMap<>();
+        decided.stream().sorted(Comparator.comparing(Waiting::decidedAt)).forEach(view -> view.branches().stream()
+                .filter(Waiting::isOpen)
+                .forEach(branch -> found.merge(branch.participant(), one(view, branch), Waiting::and)));
+        return found.values().stream().sorted(WORST_FIRST).toList();
+    }
+
+    private static Instant decidedAt(TransactionView view) {
+        return Objects.requireNonNullElse(view.decidedAt(), view.createdAt());
+    }
+
+    private static Waiting one(TransactionView view, BranchView branch) {
+        return new Waiting(
+                branch.participant(),
+                1,
+                isHazard(branch) ? 1 : 0,
+                decidedAt(view),
+                view.transaction(),
+                branch.lastError());
+    }
+
+    /** With one that was decided later. */
+    private Waiting and(Waiting later) {
+        return new Waiting(
+                participant,
+                branches + later.branches,
+                hazards + later.hazards,
+                since,
+                hazards == 0 && later.hazards > 0 ? later.oldest : oldest,
+                lastError == null ? later.lastError : lastError);
+    }
+}

@@ -1,0 +1,164 @@
+package dev.concordat.coordinator.cli.aot;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.protocol.TransactionId;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.springframework.util.FileSystemUtils;
+
+/** A node on this machine that nobody else knows, with transactions that touch nothing. Its JVM takes notes. */
+final class TrainingRun implements AutoCloseable {
+
+    static final int TRANSACTIONS = 300;
+    private static final Duration START = Duration.ofMinutes(2);
+    private static final Duration STOP = Duration.ofMinutes(3);
+    private static final long POLL_MILLIS = 100;
+    private static final int OK = 200;
+    private static final Pattern BRANCH = Pattern.compile("\\{\"transaction\":\"([0-9A-Z]+)\",\"branch\":\"([^\"]+)\"");
+
+    private final SecureRandom random = new SecureRandom();
+    private final Path directory;
+    private final URI url;
+    private final Coordinators node;
+    private final Process process;
+    private final HttpServer participant;
+
+    /** @param target in which it leaves the cache, and nothing else */
+    TrainingRun(Path target, Path jar) throws IOException {
+        directory = Files.createDirectory(target.resolve("practice"));
+        url = URI.create("http://127.0.0.1:" + freePort() + "/");
+        node = new Coordinators(List.of(url), null);
+        participant = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        participant.setExecutor(
+                Executors.newCachedThreadPool(task -> Thread.ofVirtual().unstarted(task)));
+        ProcessBuilder start = new ProcessBuilder(
+                        Unpack.java(),
+                        cacheOutput(target),
+                        "-Xlog:aot=off",
+                        "-jar",
+                        jar.toString(),
+                        "--server.port=" + url.getPort(),
+                        "--concordat.raft.address=127.0.0.1:" + freePort(),
+                        "--concordat.data-dir=" + directory.resolve("data"))
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("log").toFile());
+        // Settings of the node that will run here are not for this one.
+        start.environment().clear();
+        process = start.start();
+        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "end of the training run"));
+    }
+
+    private static String cacheOutput(Path target) {
+        return "-XX:AOTCacheOutput=" + target.resolve(Unpack.CACHE);
+    }
+
+    /** Ends the node of a command that was killed so that it could not do it itself. */
+    static void endThoseOf(Path target) {
+        ProcessHandle.allProcesses()
+                .filter(process -> process.info().arguments().stream()
+                        .flatMap(Arrays::stream)
+                        .anyMatch(cacheOutput(target)::equals))
+                .forEach(left -> {
+                    left.destroyForcibly();
+                    left.onExit().join();
+                });
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return any.getLocalPort();
+        }
+    }
+
+    /** What nodes are asked in their ordinary life. */
+    void run() throws IOException, InterruptedException {
+        awaitReadiness();
+        participant.createContext("/", exchange -> {
+            String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+            String results = String.join(
+                    ",",
+                    BRANCH.matcher(asked)
+                            .results()
+                            .map(branch -> "{\"transaction\":\"%s\",\"branch\":\"%s\",\"result\":\"done\"}"
+                                    .formatted(branch.group(1), branch.group(2)))
+                            .toList());
+            byte[] answer = ("{\"results\":[" + results + "]}").getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", "application/json");
+            exchange.sendResponseHeaders(OK, answer.length);
+            exchange.getResponseBody().write(answer);
+            exchange.close();
+        });
+        participant.start();
+        String address = "http://127.0.0.1:" + participant.getAddress().getPort();
+        String branches =
+                "{\"branches\":[{\"branch\":\"1\",\"participant\":\"practice\",\"vote\":\"prepared\",\"callback\":\""
+                        + address + "\"}]}";
+        for (int i = 0; i < TRANSACTIONS; i++) {
+            byte[] bits = new byte[TransactionId.RANDOM_BYTES];
+            random.nextBytes(bits);
+            TransactionId transaction = TransactionId.of(System.currentTimeMillis(), bits);
+            node.post("v1/transactions/" + transaction + "/commit", "status", branches);
+            node.post(
+                    "v1/outcomes",
+                    "outcomes",
+                    "{\"inquiries\":[{\"transaction\":\"" + transaction + "\",\"branch\":\"1\"}]}");
+        }
+        node.get("v1/transactions", "items");
+        node.get("v1/participants", "participants");
+        node.get("v1/cluster", "node");
+        node.probe(url, "actuator/prometheus");
+    }
+
+    private void awaitReadiness() throws IOException, InterruptedException {
+        long until = System.nanoTime() + START.toNanos();
+        while (process.isAlive() && System.nanoTime() < until) {
+            try {
+                if (node.probe(url, "actuator/health/readiness").status() == OK) {
+                    return;
+                }
+            } catch (IOException notYet) {
+                // It is asked again.
+            }
+            process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        throw failed("did not start");
+    }
+
+    /** Stops the node, which writes its notes then. */
+    void end() throws IOException, InterruptedException {
+        process.destroy();
+        if (!process.waitFor(STOP.toSeconds(), TimeUnit.SECONDS)) {
+            throw failed("did not stop");
+        }
+    }
+
+    private ClientFailure failed(String what) throws IOException {
+        String said = Files.readString(directory.resolve("log")).strip();
+        return new ClientFailure(
+                "The node of the training run " + what + (said.isEmpty() ? "" : ", with this output: " + said),
+                "Start the unpacked jar by java -jar; it is complete without this step");
+    }
+
+    @Override
+    public void close() throws IOException {
+        participant.stop(0);
+        process.destroyForcibly();
+        FileSystemUtils.deleteRecursively(directory);
+    }
+}

@@ -1,0 +1,169 @@
+package dev.concordat.coordinator.cli.audit;
+
+import dev.concordat.coordinator.cli.audit.judgement.Evidence;
+import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
+import dev.concordat.coordinator.cli.audit.judgement.Loss;
+import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.Paragraph;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.SerializationFeature;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/** What a restore has lost, transaction by transaction, with the SQL that ends it. */
+final class LostReport {
+
+    static final String USAGE = """
+            usage: java -jar concordat-coordinator.jar lost --coordinator=URL[,URL…] --database=JDBC-URL… [option…]
+
+            After a restore: prepared branches whose decision was lost, what all databases prove of it, and the SQL that
+            completes them. Read-only. Name the database of every participant.
+
+              --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond
+              --database=JDBC-URL       a participant's database, jdbc:postgresql://host:port/name; once for each
+              --user=ROLE               database role; it needs only SELECT on concordat_fence
+              --cluster=ID              as concordat.cluster-id of the nodes (concordat)
+              --fence-retention=TIME    the participants' shortest concordat.participant.fence-retention, or off (7d)
+              --token-file=FILE         file with the token for the coordinators, if the environment has none
+              --json                    print JSON instead of text
+              --help
+
+            environment: PGPASSWORD (or ~/.pgpass) for the databases, CONCORDAT_TOKEN for the coordinators
+            exit code: 0 nothing is lost, 4 something is, 1 the query failed
+            """;
+
+    private static final JsonMapper JSON =
+            JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+    private final Evidence evidence;
+    private final @Nullable Instant until;
+    private final Map<String, String> urls;
+    private final List<Loss> losses;
+
+    /**
+     * Lays out what was found.
+     *
+     * @param until null if the cluster was never restored
+     * @param urls of the databases, as they may be shown
+     */
+    LostReport(Evidence evidence, @Nullable Instant until, Map<String, String> urls) {
+        this.evidence = evidence;
+        this.until = until;
+        this.urls = urls;
+        this.losses = Loss.of(evidence);
+    }
+
+    Verdict verdict() {
+        return losses.isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
+    }
+
+    String text() {
+        if (until == null) {
+            return "The cluster was never restored from a backup: nothing is lost.\n";
+        }
+        String start = "The cluster was restored. For transactions created up to " + until
+                + " that are not in the backup, no outcome is presumed. ";
+        if (losses.isEmpty()) {
+            return Paragraph.of(start + "None of them is prepared in " + databases() + ".", "");
+        }
+        StringBuilder text = new StringBuilder(Paragraph.of(
+                start
+                        + "These are still prepared, and hold their locks until you commit or roll them back. A"
+                        + " fence row in any database determines the outcome, so this report is valid only if every"
+                        + " participant's database is among " + databases() + ".",
+                ""));
+        losses.forEach(loss -> text.append("\n").append(text(loss)));
+        return text.toString();
+    }
+
+    private String databases() {
+        return String.join(", ", urls.keySet());
+    }
+
+    private static String text(Loss loss) {
+        String meaning =
+                switch (loss.outcome()) {
+                    case COMMITTED ->
+                        "was COMMITTED: " + rows(loss, true) + ". Commit the rest; only a branch that its"
+                                + " initiator left out of the commit on purpose, as its log says, is rolled back.";
+                    case ABORTED ->
+                        "was ABORTED: " + rows(loss, false) + ", and none is committed. Roll back the rest.";
+                    case OPEN ->
+                        "took effect NOWHERE. Check what the initiator returned to its caller. If it reported a"
+                                + " commit, commit all branches. Otherwise roll all of them back. Do the same in every"
+                                + " database.";
+                    case UNKNOWN ->
+                        "has an UNKNOWN outcome: it is older than the fence retention, so the row of a committed branch"
+                                + " may have been purged. Check the data of every participant and the initiator's log,"
+                                + " then commit or roll back to match.";
+                };
+        StringBuilder text = new StringBuilder(Paragraph.of("transaction " + loss.transaction() + " " + meaning, ""));
+        for (PreparedBranch branch : loss.prepared()) {
+            text.append("  in ")
+                    .append(branch.database())
+                    .append(", branch ")
+                    .append(branch.name().branch())
+                    .append(" of ")
+                    .append(branch.name().participant())
+                    .append(", prepared ")
+                    .append(branch.age().toSeconds())
+                    .append(" s ago:\n");
+            if (loss.outcome() != Loss.Outcome.ABORTED) {
+                text.append("    ").append(Loss.statement(branch, true)).append("\n");
+            }
+            if (loss.outcome() != Loss.Outcome.COMMITTED) {
+                text.append("    ").append(Loss.statement(branch, false)).append("\n");
+            }
+        }
+        return text.toString();
+    }
+
+    private static String rows(Loss loss, boolean work) {
+        return loss.evidence().stream()
+                .filter(row -> row.isWork() == work)
+                .map(row ->
+                        "branch " + row.name().branch() + " of " + row.name().participant() + " is "
+                                + (work ? "committed" : "aborted") + " in " + row.database())
+                .collect(Collectors.joining(", "));
+    }
+
+    String json() {
+        ObjectNode root = JSON.createObjectNode();
+        root.put("cluster", evidence.cluster());
+        if (until != null) {
+            root.put("lostUntil", until.toString());
+        }
+        var transactions = root.putArray("transactions");
+        losses.forEach(loss -> describe(transactions.addObject(), loss));
+        return JSON.writeValueAsString(root);
+    }
+
+    private void describe(ObjectNode node, Loss loss) {
+        node.put("transaction", loss.transaction().value());
+        node.put("outcome", loss.outcome().name().toLowerCase(Locale.ROOT));
+        var rows = node.putArray("evidence");
+        for (FenceRow row : loss.evidence()) {
+            rows.addObject()
+                    .put("database", row.database())
+                    .put("branch", row.name().branch().value())
+                    .put("participant", row.name().participant().value())
+                    .put("kind", row.isWork() ? "work" : "tombstone");
+        }
+        var prepared = node.putArray("prepared");
+        for (PreparedBranch branch : loss.prepared()) {
+            prepared.addObject()
+                    .put("database", branch.database())
+                    .put("url", urls.getOrDefault(branch.database(), ""))
+                    .put("branch", branch.name().branch().value())
+                    .put("participant", branch.name().participant().value())
+                    .put("gid", branch.gid())
+                    .put("ageSeconds", branch.age().toSeconds());
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package dev.concordat.coordinator.cli.audit.judgement;
+
+import dev.concordat.coordinator.cli.audit.judgement.Finding.Words;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.TransactionView;
+
+/** A decision on its way to a branch, in words: as in docs/operations.md, A transaction is in doubt. */
+final class Delivery {
+
+    private Delivery() {}
+
+    /** How far it got; begins where a sentence can go on. */
+    static String text(BranchView branch) {
+        String attempts = " (state " + branch.state() + ", attempts: " + branch.attempts();
+        String error = branch.lastError() == null ? "" : ", last error: " + branch.lastError();
+        String next = branch.nextAttemptAt() == null ? "" : ", next attempt at " + branch.nextAttemptAt();
+        return attempts + error + next + ")";
+    }
+
+    /** Whether the participant has said that it is done. Nobody says so of a refusal. */
+    static boolean isAcknowledged(TransactionView view, BranchView branch) {
+        boolean isKnownToBe = branch.acknowledgedAt() != null
+                || (Boolean.TRUE.equals(view.summary()) && !"refused".equals(branch.vote()));
+        return isKnownToBe
+                && (branch.state().equals("committed") || branch.state().equals("aborted"));
+    }
+
+    /** When it said so; begins where a sentence can go on, and is empty if that is not kept any more. */
+    static String when(BranchView branch) {
+        return branch.acknowledgedAt() == null ? "" : " at " + branch.acknowledgedAt();
+    }
+
+    /** With what to do. */
+    static Words words(String text, TransactionView view, BranchView branch) {
+        if (branch.state().equals("hazard")) {
+            return new Words(text, "See the participant's error and the next steps:")
+                    .then("show", view.transaction())
+                    .because(branch.lastError());
+        }
+        if (branch.state().equals("resolved-by-operator")) {
+            return new Words(
+                    text,
+                    "An operator resolved it; the decision is executed when the participant queries the" + " outcome.");
+        }
+        return new Words(
+                        text,
+                        "Start the participant if it is down, and fix the cause of the last error. Delivery is"
+                                + " then retried automatically; to retry now:")
+                .then("retry", view.transaction())
+                .because(branch.lastError());
+    }
+}

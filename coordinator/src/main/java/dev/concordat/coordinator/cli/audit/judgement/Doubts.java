@@ -1,0 +1,116 @@
+package dev.concordat.coordinator.cli.audit.judgement;
+
+import dev.concordat.coordinator.cli.audit.judgement.Finding.Words;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.TransactionView;
+import java.time.Duration;
+
+/** What a prepared branch waits for, by what the coordinators say of its transaction. */
+final class Doubts {
+
+    private static final String BY_ITSELF =
+            "No manual action: its participant queries the outcome when it runs and can reach a"
+                    + " coordinator. Start whichever of them is down.";
+
+    private Doubts() {}
+
+    static Finding judge(PreparedBranch branch, Word word) {
+        return switch (word) {
+            case Word.Unknown unknown -> unknown(branch);
+            case Word.Forgotten forgotten ->
+                waiting(
+                        Rule.IN_DOUBT_FORGOTTEN,
+                        branch,
+                        "It is prepared, and the coordinators have forgotten the transaction" + held(branch) + ".",
+                        "Its participant aborts it after querying the outcome. Start the participant if it is down.");
+            case Word.Lost lost ->
+                Finding.waiting(
+                        Rule.IN_DOUBT_LOST,
+                        branch.name(),
+                        branch.database(),
+                        branch.age(),
+                        new Words(
+                                        "It is prepared, and its decision, if any, is lost: the coordinators were restored from a"
+                                                + " backup, and presume no outcome for transactions created up to "
+                                                + lost.until() + held(branch) + ".",
+                                        "It must be completed manually. List the lost transactions, the evidence and the SQL,"
+                                                + " with the same --database:")
+                                .then("lost"));
+            case Word.Known known -> known(branch, known.view());
+        };
+    }
+
+    private static Finding unknown(PreparedBranch branch) {
+        Duration left = branch.timeout().minus(branch.age());
+        String when = left.isNegative() ? "at its next query" : "at its query in about " + text(left);
+        return waiting(
+                Rule.IN_DOUBT_UNKNOWN,
+                branch,
+                "It is prepared, and no coordinator knows the transaction: its initiator is still"
+                        + " running, or has stopped"
+                        + held(branch) + ".",
+                "No manual action: its participant has it aborted " + when
+                        + ", if it runs and can reach a coordinator. Start whichever of them is down.");
+    }
+
+    private static Finding known(PreparedBranch branch, TransactionView view) {
+        if (view.decision() == null) {
+            String deadline = view.deadline() == null ? "" : " Its deadline is " + view.deadline() + ".";
+            return waiting(
+                    Rule.IN_DOUBT_UNDECIDED,
+                    branch,
+                    "It is prepared, and its transaction is " + view.status() + ": nothing is decided" + held(branch)
+                            + "." + deadline,
+                    "It is aborted after its deadline. If it is not, the cluster has no leader: see"
+                            + " docs/operations.md, A coordinator is gone.");
+        }
+        BranchView own = branch.name().in(view).orElse(null);
+        if (own == null) {
+            return waiting(
+                    Rule.IN_DOUBT_LEFT_OUT,
+                    branch,
+                    "It is prepared, and not in the decision to " + view.decision() + ": it will be rolled back"
+                            + held(branch) + ".",
+                    BY_ITSELF);
+        }
+        if (Delivery.isAcknowledged(view, own)) {
+            return Finding.of(
+                    Severity.VIOLATION,
+                    Rule.PREPARED_AFTER_ACKNOWLEDGEMENT,
+                    branch.name(),
+                    branch.database(),
+                    new Words(
+                            "It is prepared, and acknowledged" + Delivery.when(own) + " that it is " + own.state()
+                                    + held(branch) + ".",
+                            "Was the database restored to an earlier time? The decision is " + view.decision()
+                                    + ": its participant executes it after its next query."));
+        }
+        return undelivered(branch, view, own);
+    }
+
+    private static Finding undelivered(PreparedBranch branch, TransactionView view, BranchView own) {
+        return Finding.waiting(
+                Rule.IN_DOUBT_UNDELIVERED,
+                branch.name(),
+                branch.database(),
+                branch.age(),
+                Delivery.words(
+                        "It is prepared, and decided to " + view.decision()
+                                + "; the decision waits for the participant " + own.participant() + Delivery.text(own)
+                                + held(branch) + ".",
+                        view,
+                        own));
+    }
+
+    private static Finding waiting(Rule rule, PreparedBranch branch, String text, String next) {
+        return Finding.waiting(rule, branch.name(), branch.database(), branch.age(), new Words(text, next));
+    }
+
+    private static String held(PreparedBranch branch) {
+        return branch.tables().isEmpty() ? "" : "; it holds locks on " + String.join(", ", branch.tables());
+    }
+
+    private static String text(Duration duration) {
+        return Math.max(1, duration.toSeconds()) + " s";
+    }
+}

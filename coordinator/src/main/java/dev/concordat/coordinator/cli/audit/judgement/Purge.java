@@ -1,0 +1,32 @@
+package dev.concordat.coordinator.cli.audit.judgement;
+
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Which fence rows the participants may have purged. They purge only rows past their retention whose transaction the
+ * coordinators have forgotten. So a transaction that the coordinators know has all its rows, unless a restore brought
+ * it back.
+ *
+ * @param before transactions created earlier are past the retention; null if purging is switched off
+ * @param restoredUntil transactions created up to then may come from a backup; null if there was no restore
+ */
+public record Purge(@Nullable Instant before, @Nullable Instant restoredUntil) {
+
+    /** Nothing is ever purged. */
+    public static final Purge OFF = new Purge(null, null);
+
+    /** A retention of zero means that purging is switched off. */
+    public static Purge at(Instant now, Duration retention, @Nullable Instant restoredUntil) {
+        return retention.isZero() ? OFF : new Purge(now.minus(retention), restoredUntil);
+    }
+
+    /** Whether a missing row of this transaction proves nothing. */
+    boolean mayHaveRemoved(TransactionId transaction, Word word) {
+        Instant created = transaction.createdAt();
+        boolean restored = restoredUntil != null && !created.isAfter(restoredUntil);
+        return before != null && created.isBefore(before) && (restored || !(word instanceof Word.Known));
+    }
+}

@@ -1,0 +1,66 @@
+package dev.concordat.coordinator.cli.client;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/** A copy that may take as long as it wants while something comes; it ends when nothing has come for 30 s. */
+final class Download {
+
+    private static final int BUFFER_BYTES = 64 * 1024;
+    private static final long LOOK_MILLIS = 500;
+    private static final int LOOKS_IN_VAIN = 60;
+
+    private final InputStream from;
+    private final Path to;
+    private final AtomicLong copied = new AtomicLong();
+
+    Download(InputStream from, Path to) {
+        this.from = from;
+        this.to = to;
+    }
+
+    /** Returns how many bytes there are. */
+    long run(LongConsumer progress) throws IOException {
+        FutureTask<Long> copying = new FutureTask<>(this::copy);
+        Thread.ofVirtual().name("download").start(copying);
+        long before = 0;
+        for (int inVain = 0; inVain < LOOKS_IN_VAIN; inVain++) {
+            try {
+                return copying.get(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            } catch (TimeoutException underWay) {
+                long now = copied.get();
+                inVain = now > before ? 0 : inVain;
+                before = now;
+                progress.accept(now);
+            } catch (ExecutionException e) {
+                throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+            } catch (InterruptedException e) {
+                from.close();
+                Thread.currentThread().interrupt();
+                throw new ClientFailure("It was interrupted", "Try again");
+            }
+        }
+        from.close();
+        throw new IOException("no data received for 30 s");
+    }
+
+    private long copy() throws IOException {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        try (OutputStream out = Files.newOutputStream(to)) {
+            for (int read = from.read(buffer); read >= 0; read = from.read(buffer)) {
+                out.write(buffer, 0, read);
+                copied.addAndGet(read);
+            }
+        }
+        return copied.get();
+    }
+}

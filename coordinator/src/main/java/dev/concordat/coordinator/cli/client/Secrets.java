@@ -1,0 +1,88 @@
+package dev.concordat.coordinator.cli.client;
+
+import dev.concordat.protocol.internal.TypedText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What must not stand on a command line, where every user of the machine can read it; never printed.
+ *
+ * @param token shown to the coordinators, if they want one
+ * @param password of the databases' role; without it the driver looks into the file of {@code PGPASSFILE}
+ */
+public record Secrets(@Nullable String token, @Nullable String password) {
+
+    public static final String TOKEN = "CONCORDAT_TOKEN";
+    public static final String PASSWORD = "PGPASSWORD";
+
+    private static final int MAX_FILE_BYTES = 1024 * 1024;
+    private static final Pattern VISIBLE = Pattern.compile("[\\x21-\\x7e]+");
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
+
+    /**
+     * The same with the token of a file, if one is named: its first line.
+     *
+     * @throws ClientFailure if the file cannot be read, or holds no token
+     */
+    public static Secrets of(Map<String, String> environment, @Nullable String tokenFile) {
+        if (tokenFile == null) {
+            return of(environment);
+        }
+        String token;
+        try (InputStream file = Files.newInputStream(Path.of(TypedText.path(tokenFile)))) {
+            token = TypedText.trim(TypedText.decode(file.readNBytes(MAX_FILE_BYTES))
+                    .lines()
+                    .findFirst()
+                    .orElse(""));
+        } catch (IOException | InvalidPathException unreadable) {
+            throw new ClientFailure(
+                    "--token-file=" + tokenFile + " cannot be read ("
+                            + unreadable.getClass().getSimpleName() + ")",
+                    "Name a file that you may read, with the token in its first line");
+        }
+        if (!VISIBLE.matcher(token).matches()) {
+            throw new ClientFailure(
+                    "The first line of " + tokenFile + " is no token",
+                    "It must have visible ASCII characters only, as tokens of concordat.security have");
+        }
+        return new Secrets(token, of(environment).password());
+    }
+
+    /**
+     * From the environment; empty ones are none. Whoever refuses a malformed secret may print it, so it is refused here.
+     *
+     * @throws ClientFailure if one has characters that it cannot have, such as control characters; the value is not in it
+     */
+    public static Secrets of(Map<String, String> environment) {
+        String token = given(TypedText.trim(environment.getOrDefault(TOKEN, "")));
+        if (token != null && !VISIBLE.matcher(token).matches()) {
+            throw malformed(TOKEN, "visible ASCII characters only, as every token has");
+        }
+        String password = given(environment.getOrDefault(PASSWORD, ""));
+        if (password != null && CONTROL.matcher(password).find()) {
+            throw malformed(PASSWORD, "no control characters");
+        }
+        return new Secrets(token, password);
+    }
+
+    private static @Nullable String given(String value) {
+        return value.isEmpty() ? null : value;
+    }
+
+    private static ClientFailure malformed(String name, String form) {
+        return new ClientFailure(
+                "The value of " + name + " in the environment cannot be used; it must have " + form,
+                "If it was read from a file, check for a trailing line break");
+    }
+
+    @Override
+    public String toString() {
+        return "Secrets";
+    }
+}

@@ -1,0 +1,143 @@
+package dev.concordat.coordinator.tls;
+
+import java.net.Socket;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Accepts certificates of an authority, and says here whom it refused: who is refused is told little. */
+final class LoggingTrustManager extends X509ExtendedTrustManager {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(LoggingTrustManager.class);
+
+    /** Of a subject alternative name. */
+    private static final Integer DNS_NAME = 2;
+
+    private final X509ExtendedTrustManager authority;
+    private final @Nullable String name;
+    private final String whose;
+    private final Seldom seldom = new Seldom(System::nanoTime);
+
+    /**
+     * @param name that every certificate has, for authorities that certify others too; null for any
+     * @param whose certificates these are, for people
+     */
+    LoggingTrustManager(X509ExtendedTrustManager authority, @Nullable String name, String whose) {
+        this.authority = authority;
+        this.name = name;
+        this.whose = whose;
+    }
+
+    private interface Judgement {
+        void judge() throws CertificateException;
+    }
+
+    /** Whether other members, who trust the same, would accept this node. */
+    void requireAccepted(OwnCertificate own) throws BundleFault {
+        X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
+        try {
+            authority.checkClientTrusted(chain, own.key().getAlgorithm());
+            authority.checkServerTrusted(chain, "UNKNOWN");
+            requireName(chain[0]);
+        } catch (CertificateException refused) {
+            throw new BundleFault(
+                    "other members would refuse the certificate " + own.subject() + ": " + reason(refused),
+                    "Use a certificate that the CA in the trust store of the same bundle issued to a member,"
+                            + " for both server and client authentication");
+        }
+    }
+
+    private void requireName(X509Certificate certificate) throws CertificateException {
+        if (name != null && !names(certificate).contains(name)) {
+            throw new CertificateException("it does not have the DNS name " + name);
+        }
+    }
+
+    private static List<String> names(X509Certificate certificate) throws CertificateException {
+        @Nullable Collection<List<?>> all = certificate.getSubjectAlternativeNames();
+        return all == null
+                ? List.of()
+                : all.stream()
+                        .filter(entry -> DNS_NAME.equals(entry.get(0)))
+                        .map(entry -> String.valueOf(entry.get(1)))
+                        .toList();
+    }
+
+    private void require(X509Certificate[] chain, Judgement byAuthority) throws CertificateException {
+        try {
+            byAuthority.judge();
+            requireName(chain[0]);
+        } catch (CertificateException refused) {
+            String subject = chain[0].getSubjectX500Principal().getName();
+            String reason = reason(refused);
+            if (seldom.allows(subject + reason)) {
+                LOGGER.atWarn()
+                        .addKeyValue("subject", subject)
+                        .addKeyValue("issuer", chain[0].getIssuerX500Principal().getName())
+                        .addKeyValue("reason", reason)
+                        .addKeyValue("wants-to-be", whose)
+                        .log("Rejected a certificate");
+            }
+            throw refused;
+        }
+    }
+
+    private static String reason(CertificateException refused) {
+        for (Throwable cause = refused; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateExpiredException) {
+                return "it has expired";
+            }
+            // The second is one whose name is right, and whose key is not.
+            if (cause instanceof CertPathBuilderException
+                    || (cause instanceof CertPathValidatorException path
+                            && path.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE)) {
+                return "it is of no authority that is trusted here";
+            }
+        }
+        return String.valueOf(refused.getMessage());
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        require(chain, () -> authority.checkClientTrusted(chain, type));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        require(chain, () -> authority.checkServerTrusted(chain, type));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        require(chain, () -> authority.checkClientTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        require(chain, () -> authority.checkServerTrusted(chain, type, socket));
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        require(chain, () -> authority.checkClientTrusted(chain, type, engine));
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        require(chain, () -> authority.checkServerTrusted(chain, type, engine));
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return authority.getAcceptedIssuers();
+    }
+}

@@ -1,5 +1,0 @@
-/** Tests of the audit without a database: arguments and reports. */
-@NullMarked
-package dev.concordat.coordinator.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.concordat.coordinator.cli.aot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,165 @@
+package dev.concordat.coordinator.cli.audit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.coordinator.cli.audit.judgement.BranchName;
+import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.judgement.Evidence;
+import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
+import dev.concordat.coordinator.cli.audit.judgement.Homes;
+import dev.concordat.coordinator.cli.audit.judgement.Judge;
+import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.judgement.Purge;
+import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.audit.judgement.Word;
+import dev.concordat.coordinator.cli.client.Invocation;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
+import java.net.URI;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Reports as somebody reads them at night. */
+class ReportsTest {
+
+    private static final Instant NOW = Instant.parse("2026-12-22T03:00:00Z");
+    private static final Map<String, String> URLS = Map.of("bank_b", "jdbc:postgresql://127.0.0.1:5432/bank_b");
+    private static final Invocation TYPED = new Invocation("c.jar", List.of(URI.create("http://127.0.0.1:8700/")));
+
+    private final List<PreparedBranch> prepared = new ArrayList<>();
+    private final List<FenceRow> fence = new ArrayList<>();
+    private final TreeMap<TransactionId, Word> words = new TreeMap<>();
+    private Purge purge = Purge.OFF;
+
+    private static TransactionId id(int number) {
+        return TransactionId.parse("01JD7V9K2M" + String.format("%016d", number));
+    }
+
+    /** Branch 2 of bank-b is prepared, and waits since so many seconds. */
+    private void prepared(int number, int seconds, Word word) {
+        prepared.add(new PreparedBranch(
+                "bank_b",
+                "concordat",
+                BranchName.of(id(number).value(), "2", "bank-b"),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(seconds),
+                List.of()));
+        words.put(id(number), word);
+    }
+
+    private static Word committing(int number, String error) {
+        Instant then = NOW.minusSeconds(90);
+        return new Word.Known(new TransactionView(
+                id(number).value(),
+                null,
+                "committing",
+                "commit",
+                null,
+                then,
+                null,
+                then,
+                null,
+                List.of(new BranchView("2", "bank-b", "prepared", "prepared", 3, error, null, null)),
+                List.of(),
+                null));
+    }
+
+    private Evidence evidence() {
+        List<DatabaseReading> readings = List.of(new DatabaseReading(
+                "bank_b",
+                new ServerReading("127.0.0.1:5432", NOW, true, true, "on", 1000, 2, 50, 200_000_000),
+                prepared,
+                List.of(),
+                true,
+                fence,
+                0,
+                NOW.minusSeconds(9_000),
+                new TreeSet<>(),
+                false,
+                false));
+        return new Evidence("concordat", NOW, readings, words, Homes.of(readings), false, purge);
+    }
+
+    private String audited() {
+        Evidence evidence = evidence();
+        return TextReport.of(new Result(evidence, Judge.judge(evidence), URLS, TYPED));
+    }
+
+    @Test
+    void manyBranchesOfOneDeadParticipantAreOneFinding() {
+        for (int i = 0; i < 81; i++) {
+            prepared(i, 100 + i, committing(i, "no connection"));
+        }
+
+        String report = audited();
+
+        assertThat(report)
+                .containsOnlyOnce("WARNING  in-doubt-undelivered  81 branches  bank-b  in bank_b  for up to 180 s")
+                .contains("The first, transaction " + id(80) + " branch 2: It is prepared")
+                .contains("    java -jar c.jar retry " + id(80) + " --coordinator=http://127.0.0.1:8700\n")
+                .contains("and 70 more")
+                .contains("warnings: 81");
+        assertThat(report.lines()).hasSizeLessThan(25);
+    }
+
+    @Test
+    void anotherCauseIsAnotherFindingAndTheWorstIsFirst() {
+        prepared(1, 100, committing(1, "no connection"));
+        prepared(2, 100, committing(2, "retry: disk full"));
+        fence.add(new FenceRow("bank_b", BranchName.of(id(3).value(), "1", "bank-b"), true));
+        words.put(id(3), new Word.Unknown());
+
+        assertThat(audited()
+                        .lines()
+                        .filter(line -> line.matches("[A-Z]+  .*"))
+                        .map(line -> line.replaceAll("  .*", "")))
+                .containsExactly("VIOLATION", "WARNING", "WARNING");
+    }
+
+    @Test
+    void whatARestoreHasLostIsListedWithTheEvidenceAndTheSql() {
+        Word lost = new Word.Lost(NOW);
+        prepared(1, 700, lost);
+        fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "1", "bank-a"), true));
+        prepared(2, 600, lost);
+
+        LostReport report = new LostReport(evidence(), NOW, URLS);
+
+        assertThat(report.verdict().exitCode()).isEqualTo(4);
+        assertThat(report.text())
+                .contains("transaction " + id(1) + " was COMMITTED: branch 1 of bank-a is committed in bank_b")
+                .contains("    COMMIT PREPARED 'concordat:concordat:" + id(1) + ":2:bank-b:30000';\n")
+                .doesNotContain("ROLLBACK PREPARED 'concordat:concordat:" + id(1))
+                .contains("transaction " + id(2) + " took effect NOWHERE")
+                .contains("    ROLLBACK PREPARED 'concordat:concordat:" + id(2) + ":2:bank-b:30000';\n");
+        assertThat(report.json()).contains("\"outcome\" : \"committed\"", "\"kind\" : \"work\"");
+    }
+
+    @Test
+    void bothReportsAccountForPurgedRows() {
+        prepared(1, 700, new Word.Lost(NOW));
+        purge = Purge.at(NOW, Duration.ofDays(7), NOW);
+
+        assertThat(new LostReport(evidence(), NOW, URLS).text())
+                .contains("has an UNKNOWN outcome", "COMMIT PREPARED", "ROLLBACK PREPARED")
+                .doesNotContain("NOWHERE");
+        assertThat(audited()).contains("before 2026-12-15T03:00:00Z may have been purged");
+        assertThat(JsonReport.of(new Result(evidence(), List.of(), URLS, TYPED)))
+                .contains("\"purgedBefore\" : \"2026-12-15T03:00:00Z\"");
+    }
+
+    @Test
+    void whereNothingWasRestoredNothingIsLost() {
+        LostReport report = new LostReport(evidence(), null, URLS);
+
+        assertThat(report.text()).contains("never restored");
+        assertThat(report.verdict().exitCode()).isZero();
+    }
+}

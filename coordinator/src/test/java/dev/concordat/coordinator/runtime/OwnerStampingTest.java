@@ -1,0 +1,103 @@
+package dev.concordat.coordinator.runtime;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.coordinator.log.LogStatus;
+import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Header;
+import dev.concordat.coordinator.transaction.Rejection;
+import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** A node that has just started has applied old entries only, and takes calls already. */
+class OwnerStampingTest {
+
+    private final RuntimeFixture fixture = new RuntimeFixture();
+    private final Coordinator late;
+    private final TransactionId id;
+
+    OwnerStampingTest() {
+        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 2, "0.2.0"));
+        ReplicatedLog behind = new Behind(fixture.log, fixture.log.applied());
+        fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 3, "0.3.0"));
+        fixture.coordinator.raiseLevel(3, List.of("n1"));
+        Proposer proposer = new GroupCommit(behind, Runnable::run, () -> false);
+        late = new Coordinator(
+                new LogAccess(behind, proposer, RuntimeFixture.SHORT),
+                proposer,
+                fixture.voting,
+                fixture.completions,
+                fixture.clock,
+                new Admission(100, new NodeVitals(), new AdmissionLimiter()));
+        Reply begun = fixture.coordinator.begin(null, Duration.ofMinutes(1), asker("alice"));
+        id = ((Reply.Accepted) begun).transaction().id();
+    }
+
+    private static Requester asker(@Nullable String principal) {
+        return new Requester(principal, null, null);
+    }
+
+    @Test
+    void nobodyDecidesThereWhatBelongsToSomebodyElse() {
+        assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), asker("mallory"))))
+                .isEqualTo(new Rejection.NotOwner(id));
+    }
+
+    @Test
+    void norDoesWhoHasNoName() {
+        assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), asker(Header.NO_NAME))))
+                .isEqualTo(new Rejection.NotOwner(id));
+    }
+
+    /** What it has applied is old until it reads. */
+    private static final class Behind implements ReplicatedLog {
+
+        private final ReplicatedLog log;
+        private @Nullable CoordinatorState old;
+
+        Behind(ReplicatedLog log, CoordinatorState old) {
+            this.log = log;
+            this.old = old;
+        }
+
+        @Override
+        public CompletableFuture<List<Reply>> append(List<Command> commands) {
+            return log.append(commands);
+        }
+
+        @Override
+        public CompletableFuture<CoordinatorState> read() {
+            old = null;
+            return log.read();
+        }
+
+        @Override
+        public CoordinatorState applied() {
+            return old == null ? log.applied() : old;
+        }
+
+        @Override
+        public LogStatus status() {
+            return log.status();
+        }
+
+        @Override
+        public long takeSnapshot() {
+            return log.takeSnapshot();
+        }
+
+        @Override
+        public void close() {
+            log.close();
+        }
+    }
+}

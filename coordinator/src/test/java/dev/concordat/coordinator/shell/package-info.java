@@ -1,5 +1,0 @@
-/** Tests of the operator's commands: what they take, what they judge, what they say. */
-@NullMarked
-package dev.concordat.coordinator.shell;
-
-import org.jspecify.annotations.NullMarked;

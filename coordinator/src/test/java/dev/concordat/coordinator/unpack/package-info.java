@@ -1,4 +1,0 @@
-@NullMarked
-package dev.concordat.coordinator.unpack;
-
-import org.jspecify.annotations.NullMarked;

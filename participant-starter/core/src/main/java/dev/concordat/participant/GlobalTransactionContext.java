@@ -1,0 +1,122 @@
+package dev.concordat.participant;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.PropagatingExecutor;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Gives access to the current thread's global transaction and propagates it to other threads.
+ *
+ * <p>Executor beans, {@code @Async} and Reactor (with Micrometer context propagation) propagate the transaction
+ * automatically. Use the {@code wrap} methods for everything else. The decision waits for wrapped work until the
+ * transaction times out, and later work is rejected.
+ */
+public final class GlobalTransactionContext {
+
+    private GlobalTransactionContext() {}
+
+    /**
+     * Returns the current thread's global transaction, if any. In a read-only call from a service that does not list
+     * this host, the id is not disclosed and consists of zeros.
+     */
+    public static Optional<GlobalTransaction> current() {
+        return BranchScope.current().map(ScopedTransaction::new);
+    }
+
+    /**
+     * Runs work whose local transactions may roll back without failing the global commit.
+     *
+     * @see ToleratesRollback
+     */
+    public static <T extends @Nullable Object> T toleratingRollback(Supplier<T> work) {
+        LocalWorks.Tolerance tolerance = LocalWorks.tolerate();
+        try {
+            return work.get();
+        } finally {
+            tolerance.close();
+        }
+    }
+
+    /** Returns a task that runs in the current global transaction on any thread. Run it exactly once. */
+    public static Runnable wrap(Runnable work) {
+        return ContextSnapshot.capture().map(handOver -> handOver.around(work)).orElse(work);
+    }
+
+    /** Wraps a callable like {@link #wrap(Runnable)}. */
+    public static <T extends @Nullable Object> Callable<T> wrap(Callable<T> work) {
+        return ContextSnapshot.capture().map(handOver -> handOver.around(work)).orElse(work);
+    }
+
+    /** Wraps a supplier like {@link #wrap(Runnable)}, for example for {@code CompletableFuture.supplyAsync}. */
+    public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
+        Optional<ContextSnapshot> captured = ContextSnapshot.capture();
+        if (captured.isEmpty()) {
+            return work;
+        }
+        return () -> {
+            BranchScope.Binding binding = captured.get().begin();
+            try {
+                return work.get();
+            } finally {
+                binding.close();
+            }
+        };
+    }
+
+    /** Returns an executor that runs each task in the global transaction of the thread that submits it. */
+    public static Executor wrap(Executor executor) {
+        return task -> PropagatingExecutor.execute(executor, task);
+    }
+
+    /** Wraps an executor service like {@link #wrap(Executor)}. */
+    public static ExecutorService wrap(ExecutorService executor) {
+        return new PropagatingExecutor(executor);
+    }
+
+    /**
+     * Returns a task that runs outside any global transaction, on any thread. This gives up atomicity: its writes stay
+     * if the transaction aborts.
+     */
+    public static Runnable outside(Runnable work) {
+        return () -> {
+            BranchScope.Binding binding = leave();
+            try {
+                work.run();
+            } finally {
+                binding.close();
+            }
+        };
+    }
+
+    /** Wraps a callable like {@link #outside(Runnable)}. */
+    public static <T extends @Nullable Object> Callable<T> outside(Callable<T> work) {
+        return () -> {
+            BranchScope.Binding binding = leave();
+            try {
+                return work.call();
+            } finally {
+                binding.close();
+            }
+        };
+    }
+
+    private static BranchScope.Binding leave() {
+        if (BranchScope.current().isPresent() && TransactionSynchronizationManager.isActualTransactionActive()) {
+            throw new IllegalTransactionStateException(
+                    "Cannot leave the global transaction while a local transaction is open on this"
+                            + " thread, because further writes would still belong to both transactions. Run the work"
+                            + " on another thread, or in a method with @GlobalTransactional(propagation ="
+                            + " NOT_SUPPORTED), which suspends both. Either gives up atomicity for that work");
+        }
+        return BranchScope.bindNone();
+    }
+}

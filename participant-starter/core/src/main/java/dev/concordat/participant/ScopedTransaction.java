@@ -1,0 +1,40 @@
+package dev.concordat.participant;
+
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+
+/** The public view of a scope. */
+record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
+
+    @Override
+    public TransactionId id() {
+        return scope.transaction();
+    }
+
+    @Override
+    public Duration timeLeft() {
+        return scope.timeLeft();
+    }
+
+    @Override
+    public boolean isRollbackOnly() {
+        return scope.book().rollbackOnly().isPresent();
+    }
+
+    @Override
+    public void setRollbackOnly(String reason) {
+        if (scope.isReadOnly()) {
+            // The response to a call that is not enlisted has no vote that could carry it.
+            scope.book().setFatal(new AbortCause("requested", reason));
+        } else {
+            scope.book().setRollbackOnly("requested", reason);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return id().value();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.health.contributor.AbstractHealthIndicator;
+import org.springframework.boot.health.contributor.Health;
+
+/**
+ * Down when a database cannot prepare or cannot be examined, or a setting keeps outcomes from arriving;
+ * branches that wait are shown, and no fault of this instance.
+ * Where there are several databases, each is shown by the name of its DataSource.
+ */
+final class ConcordatHealthIndicator extends AbstractHealthIndicator {
+
+    private final DataSourceRegistry arrivals;
+    private final Supplier<@Nullable Delivery> delivery;
+
+    ConcordatHealthIndicator(DataSourceRegistry arrivals, Supplier<@Nullable Delivery> delivery) {
+        super("Could not check the database");
+        this.arrivals = arrivals;
+        this.delivery = delivery;
+    }
+
+    @Override
+    protected void doHealthCheck(Health.Builder builder) {
+        List<DataSourceRegistry.Member> members = arrivals.members();
+        List<String> findings = new ArrayList<>();
+        builder.up();
+        for (DataSourceRegistry.Member member : members) {
+            Map<String, Object> details = details(member, findings);
+            if (members.size() == 1) {
+                details.forEach(builder::withDetail);
+            } else {
+                builder.withDetail(member.source(), details);
+            }
+        }
+        Delivery running = delivery.get();
+        if (running != null && !members.isEmpty()) {
+            describe(running.status(), builder, findings);
+        }
+        if (!findings.isEmpty()) {
+            builder.down().withDetail("findings", findings);
+        }
+    }
+
+    private static void describe(Delivery.Status status, Health.Builder builder, List<String> findings) {
+        builder.withDetail("delivery", status.mode());
+        if (status.problem() != null) {
+            builder.withDetail("deliveryProblem", status.problem());
+            if (status.misconfigured()) {
+                findings.add(status.problem());
+            }
+        }
+    }
+
+    private Map<String, Object> details(DataSourceRegistry.Member member, List<String> findings) {
+        Map<String, Object> details = new LinkedHashMap<>();
+        try {
+            DatabaseChecker.Vitals vitals = arrivals.admission().examined(member);
+            DatabaseChecker.findings(vitals).stream().map(Diagnosis::problem).forEach(findings::add);
+            details.put("maxPreparedTransactions", vitals.slots());
+            details.put("prepared", vitals.prepared().size());
+            details.put("oldestInDoubtSeconds", vitals.oldestSeconds());
+            List<String> unfinishable =
+                    member.database().mayWait() ? member.database().unfinishable() : List.of();
+            if (!unfinishable.isEmpty()) {
+                details.put("unfinishable", unfinishable);
+            }
+        } catch (RuntimeException e) {
+            findings.add("the database of '" + member.source() + "' could not be checked: " + e);
+        }
+        if (member.database().isStandby()) {
+            findings.add("the database of '" + member.source()
+                    + "' is a standby: branches are refused until it is promoted");
+        }
+        details.put("admitsBranches", arrivals.admission().admits(member));
+        return details;
+    }
+}

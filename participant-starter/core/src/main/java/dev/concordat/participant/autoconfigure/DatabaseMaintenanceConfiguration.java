@@ -1,0 +1,38 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.fence.FencePurge;
+import java.time.Duration;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Background maintenance of the participating databases. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(FenceProperties.class)
+class DatabaseMaintenanceConfiguration {
+
+    private static final Duration INQUIRY_BUDGET = Duration.ofSeconds(5);
+
+    @Bean
+    DatabaseMaintenance concordatDatabaseMaintenance(
+            DataSourceRegistry arrivals,
+            Identity identity,
+            ObjectProvider<CoordinatorClient> coordinators,
+            ConcordatProperties properties,
+            FenceProperties fence) {
+        Duration retention = fence.retention().orElse(null);
+        return new DatabaseMaintenance(
+                arrivals,
+                new SlotCapacity(properties.participant().slotReserve()),
+                retention == null
+                        ? null
+                        : database -> new FencePurge(
+                                database.source(),
+                                database.phaseTwo(),
+                                identity.owner(),
+                                retention,
+                                inquiries -> coordinators.getObject().outcomes(inquiries, INQUIRY_BUDGET)));
+    }
+}

@@ -1,0 +1,153 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.initiator.OwnBranches;
+import dev.concordat.participant.internal.recovery.InDoubtResolver;
+import dev.concordat.participant.internal.recovery.Lease;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.core.env.Environment;
+
+/** Wires what delivers phase two to this instance, and when it starts and stops. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(DeliveryProperties.class)
+class DeliveryConfiguration {
+
+    private static final String LIFECYCLE = "concordatParticipantLifecycle";
+
+    @Bean
+    LeaseTerms concordatLeaseTerms(
+            DataSourceRegistry arrivals,
+            ConcordatProperties properties,
+            DeliveryProperties delivery,
+            Identity identity,
+            Environment environment) {
+        return new LeaseTerms(
+                arrivals,
+                () -> OwnAddress.of(
+                        properties.participant().url(),
+                        environment,
+                        () -> OwnAddress.hostTowards(properties.coordinator().urls())),
+                delivery.delivery() == DeliveryProperties.Mode.AUTO ? identity.life() : null,
+                properties.participant().leaseTtl());
+    }
+
+    @Bean(LIFECYCLE)
+    ParticipantLifecycle concordatParticipantLifecycle(
+            ConfigurableApplicationContext context,
+            DataSourceRegistry arrivals,
+            BranchResource resource,
+            PhaseTwo phaseTwo,
+            LeaseTerms terms,
+            ObjectProvider<CoordinatorClient> clients,
+            ObjectProvider<ObservationRegistry> observations,
+            ConcordatProperties properties,
+            Identity identity,
+            EnlistmentStatus takingPart) {
+        Duration interval = properties.recovery().interval();
+        boolean unsettled =
+                identity.missing() != null || properties.coordinator().urls().isEmpty();
+        if (unsettled && takingPart.isImpossible()) {
+            return new ParticipantLifecycle(context, arrivals, () -> {}, () -> null, () -> {}, interval);
+        }
+        outliveDataSources(context.getBeanFactory());
+        CoordinatorClient coordinators = clients.getObject();
+        ObservationRegistry registry = observations.getIfUnique(() -> ObservationRegistry.NOOP);
+        Delivery.Settings settings = new Delivery.Settings(
+                properties.clusterId(),
+                identity.participant(),
+                Stream.of(identity.instance(), identity.life()).distinct().toList(),
+                identity.life(),
+                properties.participant().leaseInterval(),
+                properties.participant().drain());
+        InDoubtResolver resolver = new InDoubtResolver(
+                identity.participant(),
+                resource,
+                coordinators,
+                phaseTwo,
+                properties.recovery().grace());
+        ParticipantLifecycle lifecycle = new ParticipantLifecycle(
+                context,
+                arrivals,
+                resolver::run,
+                () -> new Delivery(
+                        settings,
+                        new Lease(
+                                coordinators,
+                                arrivals.contact(),
+                                settings.cluster(),
+                                settings.participant(),
+                                settings.names(),
+                                terms),
+                        coordinators,
+                        resource,
+                        phaseTwo,
+                        registry),
+                terms::applicationStarted,
+                interval);
+        resolver.onLate(() -> lifecycle.ifRunning(Delivery::orderIsLate));
+        resolver.onFinished(() -> lifecycle.ifRunning(Delivery::callbackMissed));
+        return lifecycle;
+    }
+
+    /** Spring destroys a bean's dependents first, so phase two is still there for the destroy methods of the application's beans. */
+    private static void outliveDataSources(ConfigurableListableBeanFactory beans) {
+        for (String dataSource : beans.getBeanNamesForType(DataSource.class, false, false)) {
+            beans.registerDependentBean(LIFECYCLE, dataSource);
+        }
+    }
+
+    /** An instance that kept running would take over the name whenever the others' leases lapse. */
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatDatabaseConflictCheck")
+    ApplicationListener<ContextRefreshedEvent> concordatDatabaseConflictCheck(
+            ParticipantLifecycle lifecycle, ConcordatProperties properties) {
+        return refreshed -> lifecycle.ifRunning(delivery -> {
+            try {
+                String conflict =
+                        delivery.lastingConflict(properties.participant().leaseTtl());
+                if (conflict != null) {
+                    throw new InvalidSettingException(
+                            "The coordinators rejected this instance: " + conflict,
+                            "Check this instance's JDBC URL and concordat.participant.name.");
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+    }
+
+    @Bean
+    Draining concordatDraining(
+            DataSourceRegistry arrivals, ConcordatProperties properties, ParticipantLifecycle lifecycle) {
+        return new Draining(
+                arrivals, properties.participant().drain(), () -> lifecycle.ifRunning(Delivery::beforeWebServerStops));
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    OwnBranches concordatOwnBranches(ParticipantLifecycle lifecycle) {
+        return own -> {
+            Delivery delivery = lifecycle.delivery();
+            if (delivery == null) {
+                return null;
+            }
+            delivery.beforeCommit(own);
+            return within -> delivery.commitOwn(own, within);
+        };
+    }
+}

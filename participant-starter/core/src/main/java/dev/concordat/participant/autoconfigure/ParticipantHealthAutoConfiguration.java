@@ -1,0 +1,25 @@
+package dev.concordat.participant.autoconfigure;
+
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.context.annotation.Bean;
+
+/** Shows the doctor's findings as health, where health is shown. */
+@AutoConfiguration(after = ParticipantAutoConfiguration.class)
+@ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
+@ConditionalOnEnabledHealthIndicator("concordat")
+@ConditionalOnBean(DataSourceRegistry.class)
+class ParticipantHealthAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatHealthIndicator")
+    HealthIndicator concordatHealthIndicator(DataSourceRegistry arrivals, ParticipantLifecycle lifecycle) {
+        return new ConcordatHealthIndicator(arrivals, lifecycle::delivery);
+    }
+}

@@ -1,0 +1,156 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.recovery.BackgroundWork;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.event.ApplicationContextEvent;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+
+/**
+ * Runs phase two and recovery for as long as application code can use a transaction. They start with the first lifecycle phase, or
+ * earlier with the first branch. When the context closes they stop only after the beans that use a DataSource are destroyed.
+ */
+final class ParticipantLifecycle
+        implements SmartLifecycle, ApplicationListener<ApplicationContextEvent>, DisposableBean {
+
+    /** Before web servers, listener containers and schedulers. */
+    private static final int PHASE = Integer.MIN_VALUE + 1_000;
+
+    private static final int TASKS = 3;
+
+    /** Between two looks while branches wait for slots: as long as some transactions take. */
+    private static final Duration GLANCE = Duration.ofMillis(20);
+
+    private final ApplicationContext context;
+    private final DataSourceRegistry arrivals;
+    private final Runnable resolver;
+    private final Supplier<@Nullable Delivery> deliveries;
+    private final Runnable started;
+    private final Duration interval;
+    private volatile @Nullable BackgroundWork work;
+    private volatile @Nullable Delivery delivery;
+    private volatile boolean closing;
+
+    /**
+     * @param deliveries creates one for each start; null if this service cannot participate
+     * @param started runs when the web server has its port
+     */
+    ParticipantLifecycle(
+            ApplicationContext context,
+            DataSourceRegistry arrivals,
+            Runnable resolver,
+            Supplier<@Nullable Delivery> deliveries,
+            Runnable started,
+            Duration interval) {
+        this.context = context;
+        this.arrivals = arrivals;
+        this.resolver = resolver;
+        this.deliveries = deliveries;
+        this.started = started;
+        this.interval = interval;
+    }
+
+    /** Returns the delivery; null before the start and after the stop. */
+    @Nullable
+    Delivery delivery() {
+        return delivery;
+    }
+
+    boolean receivesCallbacks() {
+        Delivery running = delivery;
+        return running != null && running.receivesCallbacks();
+    }
+
+    void ifRunning(Consumer<Delivery> action) {
+        Delivery running = delivery;
+        if (running != null) {
+            action.accept(running);
+        }
+    }
+
+    /** Starts, if a branch begins while beans are still being created, and registers this instance. */
+    void beforeFirstBranch() {
+        if (!closing) {
+            start();
+        }
+        ifRunning(Delivery::renewForBranch);
+    }
+
+    @Override
+    public synchronized void start() {
+        if (work != null) {
+            return;
+        }
+        BackgroundWork begun = new BackgroundWork(TASKS);
+        work = begun;
+        delivery = deliveries.get();
+        arrivals.contact().lookBy(() -> ifRunning(Delivery::renewForBranch));
+        ifRunning(Delivery::start);
+        begun.repeat("resolve branches in doubt", interval, resolver);
+        begun.repeat("watch the databases", interval, arrivals::watch);
+        begun.repeat("check for free prepared transaction slots", GLANCE, () -> arrivals.admission()
+                .lookForSlots());
+    }
+
+    @Override
+    public void onApplicationEvent(ApplicationContextEvent event) {
+        if (!context.equals(event.getApplicationContext())) {
+            return;
+        }
+        if (event instanceof ContextRefreshedEvent) {
+            started.run();
+            ifRunning(Delivery::renewSoon);
+        } else if (event instanceof ContextClosedEvent) {
+            closing = true;
+        }
+    }
+
+    @Override
+    public void stop() {
+        if (closing) {
+            drainBy(Delivery::drain);
+        } else {
+            destroy();
+        }
+    }
+
+    @Override
+    public synchronized void destroy() {
+        BackgroundWork running = work;
+        if (running != null) {
+            drainBy(Delivery::stop);
+            running.close();
+            delivery = null;
+            work = null;
+        }
+    }
+
+    private void drainBy(Consumer<Delivery> step) {
+        List<DataSourceRegistry.Member> members = arrivals.members();
+        members.forEach(member -> member.database().setDraining(true));
+        try {
+            ifRunning(step);
+        } finally {
+            members.forEach(member -> member.database().setDraining(false));
+        }
+    }
+
+    @Override
+    public boolean isRunning() {
+        return work != null;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

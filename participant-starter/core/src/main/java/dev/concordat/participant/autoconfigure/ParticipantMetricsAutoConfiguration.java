@@ -1,0 +1,26 @@
+package dev.concordat.participant.autoconfigure;
+
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+
+/** Shows the slots for prepared transactions as meters, where the application has meters. */
+@AutoConfiguration(after = ParticipantAutoConfiguration.class)
+@ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@ConditionalOnClass(MeterRegistry.class)
+@ConditionalOnBean(DataSourceRegistry.class)
+class ParticipantMetricsAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatPreparedMeters")
+    MeterBinder concordatPreparedMeters(DataSourceRegistry arrivals) {
+        return new PreparedMeters(() -> arrivals.members().stream()
+                .map(DataSourceRegistry.Member::doctor)
+                .toList());
+    }
+}

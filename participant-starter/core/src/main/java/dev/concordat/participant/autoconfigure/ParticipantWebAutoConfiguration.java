@@ -1,0 +1,128 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.client.CallbackProbe;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.web.BranchContextFilter;
+import dev.concordat.participant.internal.web.CallbackServlet;
+import dev.concordat.participant.internal.web.CallbackStatusFilter;
+import dev.concordat.participant.internal.web.Callbacks;
+import dev.concordat.participant.internal.web.NoParticipantFilter;
+import dev.concordat.participant.internal.web.RefusalFilter;
+import dev.concordat.participant.internal.web.RefusalResolver;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.Filter;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.boot.web.servlet.FilterRegistrationBean;
+import org.springframework.boot.web.servlet.ServletRegistrationBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
+import org.springframework.web.servlet.DispatcherServlet;
+
+/** The server's side, for servlet applications. */
+@AutoConfiguration(after = ParticipantAutoConfiguration.class)
+@ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
+@ConditionalOnClass({DispatcherServlet.class, FilterRegistrationBean.class})
+class ParticipantWebAutoConfiguration {
+
+    /** Outside of everything that may answer by itself, but inside of Boot's observations and character encoding. */
+    static final int FILTER_ORDER = Ordered.HIGHEST_PRECEDENCE + 10;
+
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatBranchContextFilter")
+    FilterRegistrationBean<? extends Filter> concordatBranchContextFilter(
+            Identity identity,
+            ConcordatProperties properties,
+            ObjectProvider<DataSourceRegistry> arrivals,
+            ObjectProvider<CoordinatorClient> coordinators,
+            ObjectProvider<PhaseTwo> phaseTwo) {
+        if (identity.missing() != null) {
+            return registration(new NoParticipantFilter(), FILTER_ORDER);
+        }
+        // A search in the context for each request costs as much as the rest of the filter.
+        Supplier<@Nullable DataSourceRegistry> known = SingletonSupplier.ofNullable(arrivals::getIfAvailable);
+        BranchContextFilter filter = new BranchContextFilter(
+                identity.participant(),
+                scope -> {
+                    DataSourceRegistry present = known.get();
+                    return present == null ? null : present.admission().refusal(scope);
+                },
+                branches -> {
+                    PhaseTwo present = phaseTwo.getIfAvailable();
+                    return present == null ? Set.of() : present.withdraw(branches);
+                },
+                identity.life(),
+                new HeldElsewhere(identity, properties.participant().prepare(), known, coordinators::getObject));
+        return registration(filter, FILTER_ORDER);
+    }
+
+    /** Inside of the other, so that an answer to a refusal gets the header with the branches. */
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatRefusalFilter")
+    FilterRegistrationBean<RefusalFilter> concordatRefusalFilter() {
+        return registration(new RefusalFilter(), FILTER_ORDER + 1);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    RefusalResolver concordatRefusalResolver() {
+        return new RefusalResolver();
+    }
+
+    private static <T extends Filter> FilterRegistrationBean<T> registration(T filter, int order) {
+        FilterRegistrationBean<T> registration = new FilterRegistrationBean<>(filter);
+        registration.setOrder(order);
+        registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
+        return registration;
+    }
+
+    @Bean
+    @ConditionalOnBean(ParticipantLifecycle.class)
+    @ConditionalOnMissingBean(name = "concordatCallbackStatusFilter")
+    FilterRegistrationBean<CallbackStatusFilter> concordatCallbackStatusFilter(
+            ObjectProvider<ParticipantLifecycle> lifecycle) {
+        SingletonSupplier<ParticipantLifecycle> known = SingletonSupplier.of(lifecycle::getObject);
+        FilterRegistrationBean<CallbackStatusFilter> registration =
+                new FilterRegistrationBean<>(new CallbackStatusFilter(CallbackProbe.AGENT, status -> known.obtain()
+                        .ifRunning(delivery -> delivery.callbackReceived(status))));
+        registration.setOrder(Ordered.HIGHEST_PRECEDENCE);
+        registration.setUrlPatterns(CallbackServlet.PATHS);
+        return registration;
+    }
+
+    @Bean
+    @ConditionalOnBean(PhaseTwo.class)
+    @ConditionalOnMissingBean(name = "concordatCallbacks")
+    ServletRegistrationBean<CallbackServlet> concordatCallbacks(
+            Identity identity,
+            ConcordatProperties properties,
+            PhaseTwo phaseTwo,
+            ObjectProvider<ParticipantLifecycle> lifecycle) {
+        ConcordatProperties.Participant participant = properties.participant();
+        boolean unconfigured =
+                participant.token() == null && participant.tokenFile() == null && participant.url() == null;
+        SingletonSupplier<ParticipantLifecycle> known = SingletonSupplier.of(lifecycle::getObject);
+        Callbacks callbacks = new Callbacks(
+                identity.owner().cluster(),
+                TokenFile.taken(
+                        properties.participant().token(),
+                        properties.participant().tokenFile()),
+                phaseTwo,
+                identity.life());
+        return new ServletRegistrationBean<>(
+                new CallbackServlet(
+                        callbacks, () -> unconfigured && !known.obtain().receivesCallbacks()),
+                CallbackServlet.PATHS.toArray(String[]::new));
+    }
+}

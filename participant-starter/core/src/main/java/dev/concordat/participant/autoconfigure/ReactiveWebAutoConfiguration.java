@@ -1,0 +1,28 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.web.ReactiveRefusal;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnWebApplication;
+import org.springframework.context.annotation.Bean;
+import org.springframework.core.Ordered;
+import org.springframework.core.annotation.Order;
+import org.springframework.web.server.WebFilter;
+import reactor.core.publisher.Mono;
+
+/** The server's side for reactive applications: they say that they take no part, instead of taking none silently. */
+@AutoConfiguration
+@ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+@ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)
+@ConditionalOnClass({WebFilter.class, Mono.class})
+class ReactiveWebAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    @Order(Ordered.HIGHEST_PRECEDENCE + 10)
+    ReactiveRefusal concordatReactiveRefusal() {
+        return new ReactiveRefusal();
+    }
+}

@@ -1,0 +1,86 @@
+package dev.concordat.participant.internal.branch;
+
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchAction.Answer;
+import dev.concordat.participant.internal.branch.BranchEvidence.Fenced;
+import dev.concordat.participant.internal.branch.BranchEvidence.Foreign;
+import dev.concordat.participant.internal.branch.BranchEvidence.Nothing;
+import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.Vote;
+
+/**
+ * Order and evidence give the next move (R6): never is an outcome inferred from "not found". Every move but an
+ * answer changes the evidence, so following the moves ends after at most three of them.
+ */
+final class BranchMachine {
+
+    private BranchMachine() {}
+
+    /** The next move. */
+    public static BranchAction next(Order order, BranchEvidence evidence) {
+        if (evidence instanceof Foreign foreign) {
+            return new BranchAction.AskAgain(notOurs(foreign));
+        }
+        return switch (order) {
+            case PREPARE -> onPrepare(evidence);
+            case COMMIT -> onCommit(evidence);
+            case ABORT -> onAbort(evidence);
+        };
+    }
+
+    /** It is there, so it is neither lost nor done, whatever is ordered. */
+    private static String notOurs(Foreign foreign) {
+        return "prepared, owner " + foreign.owner() + ", this service is " + foreign.self() + ": GRANT "
+                + foreign.owner() + " TO " + foreign.self() + ", or connect as " + foreign.owner();
+    }
+
+    private static BranchAction onPrepare(BranchEvidence evidence) {
+        if (evidence instanceof Prepared) {
+            return Answer.vote(Vote.PREPARED, null);
+        }
+        if (evidence instanceof Fenced fenced) {
+            return switch (fenced.kind()) {
+                case WORK -> Answer.vote(Vote.PREPARED, "committed already");
+                case TOMBSTONE -> Answer.vote(Vote.REFUSED, "aborted here");
+            };
+        }
+        // Whoever is asked and has not prepared will never be: late work must not become a prepared orphan (S11).
+        return new BranchAction.LeaveTombstone();
+    }
+
+    private static BranchAction onCommit(BranchEvidence evidence) {
+        if (evidence instanceof Prepared) {
+            return new BranchAction.CommitPrepared();
+        }
+        if (evidence instanceof Fenced fenced) {
+            return switch (fenced.kind()) {
+                case WORK -> Answer.commit(CommitResult.DONE, null);
+                case TOMBSTONE -> Answer.commit(CommitResult.HAZARD, "this branch was aborted at the participant");
+            };
+        }
+        return Answer.commit(
+                CommitResult.HAZARD,
+                "the participant has neither a prepared transaction nor a fence row for this branch");
+    }
+
+    private static BranchAction onAbort(BranchEvidence evidence) {
+        if (evidence instanceof Prepared) {
+            return new BranchAction.RollBackPrepared();
+        }
+        if (evidence instanceof Fenced fenced) {
+            return switch (fenced.kind()) {
+                case WORK ->
+                    Answer.abort(
+                            AbortResult.RETRY,
+                            "this branch is committed at the participant and cannot be aborted; an operator must check it");
+                case TOMBSTONE -> Answer.abort(AbortResult.DONE, null);
+            };
+        }
+        if (evidence instanceof Nothing) {
+            return new BranchAction.LeaveTombstone();
+        }
+        throw new IllegalStateException("unknown evidence " + evidence);
+    }
+}

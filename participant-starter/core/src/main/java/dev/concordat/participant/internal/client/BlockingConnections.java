@@ -1,0 +1,78 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.protocol.LeaderHeader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Posts on the calling thread alone. Every commit waits for two polls, and {@link java.net.http.HttpClient} passes each through
+ * several threads. A request may be sent twice, if a kept connection turns out to be closed. Thread-safe.
+ */
+final class BlockingConnections {
+
+    private final CoordinatorSettings settings;
+    private final Set<HttpURLConnection> open = ConcurrentHashMap.newKeySet();
+    private volatile @Nullable Tls tls;
+
+    /** Connections are reused only with the same factory. */
+    private record Tls(SSLContext context, SSLSocketFactory sockets) {}
+
+    /** @param leader value of the header that names the leader */
+    record Response(int status, @Nullable String leader, String body) {}
+
+    BlockingConnections(CoordinatorSettings settings) {
+        this.settings = settings;
+    }
+
+    /** Sends the body to the URL of the request, with its headers. An interrupt does not end the call; {@link #abort} does. */
+    Response post(HttpRequest request, byte[] body, Duration timeout) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) request.uri().toURL().openConnection();
+        Supplier<SSLContext> contexts = settings.tls();
+        if (contexts != null && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(sockets(contexts.get()));
+        }
+        connection.setConnectTimeout((int) settings.connectTimeout().toMillis());
+        connection.setReadTimeout((int) timeout.toMillis());
+        connection.setInstanceFollowRedirects(false);
+        connection.setDoOutput(true);
+        request.headers().map().forEach((name, values) -> connection.setRequestProperty(name, values.get(0)));
+        open.add(connection);
+        try {
+            connection.getOutputStream().write(body);
+            int status = connection.getResponseCode();
+            try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+                return new Response(
+                        status,
+                        connection.getHeaderField(LeaderHeader.NAME),
+                        in == null ? "" : new String(in.readNBytes(BoundedBody.MAX_BYTES), StandardCharsets.UTF_8));
+            }
+        } finally {
+            open.remove(connection);
+        }
+    }
+
+    private SSLSocketFactory sockets(SSLContext context) {
+        Tls known = tls;
+        if (known == null || !known.context().equals(context)) {
+            known = new Tls(context, context.getSocketFactory());
+            tls = known;
+        }
+        return known.sockets();
+    }
+
+    /** Closes the connections of the calls in progress. */
+    void abort() {
+        open.forEach(HttpURLConnection::disconnect);
+    }
+}

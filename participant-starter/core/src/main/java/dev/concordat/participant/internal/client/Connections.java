@@ -1,0 +1,51 @@
+package dev.concordat.participant.internal.client;
+
+import java.net.http.HttpClient;
+import java.util.Objects;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Connections to the coordinators, with the certificate of the moment: once it has changed, requests go by new
+ * connections, while those under way end as they began. Thread-safe.
+ */
+final class Connections {
+
+    private final CoordinatorSettings settings;
+    private volatile Made made;
+
+    private record Made(@Nullable SSLContext context, HttpClient client) {}
+
+    Connections(CoordinatorSettings settings) {
+        this.settings = settings;
+        this.made = make(context());
+    }
+
+    HttpClient client() {
+        SSLContext context = context();
+        Made present = made;
+        if (!Objects.equals(present.context, context)) {
+            present = make(context);
+            made = present;
+        }
+        return present.client;
+    }
+
+    private @Nullable SSLContext context() {
+        Supplier<SSLContext> tls = settings.tls();
+        return tls == null ? null : tls.get();
+    }
+
+    private Made make(@Nullable SSLContext context) {
+        // HTTP/2 by upgrade costs a round trip and gains nothing here; redirects could lead anywhere.
+        HttpClient.Builder client = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .followRedirects(HttpClient.Redirect.NEVER)
+                .connectTimeout(settings.connectTimeout());
+        if (context != null) {
+            client.sslContext(context);
+        }
+        return new Made(context, client.build());
+    }
+}

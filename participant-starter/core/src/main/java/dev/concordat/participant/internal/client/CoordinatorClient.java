@@ -1,0 +1,354 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.participant.internal.request.DecisionAnswer;
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.AbortRequest;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.LeaseRequest;
+import dev.concordat.protocol.OutcomesRequest;
+import dev.concordat.protocol.OutcomesResponse;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.TraceParent;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import io.micrometer.observation.ObservationRegistry;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/** The requests of contract.md 2 that participants and initiators send. Thread-safe. */
+public final class CoordinatorClient {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorClient.class);
+    private static final int OK = 200;
+    private static final int BAD_REQUEST = 400;
+    private static final Duration PAUSE = Duration.ofMillis(50);
+
+    private final CoordinatorTransport transport;
+    private final ObservedDecisions observed;
+    private final JsonMapper json = WireJson.MAPPER;
+
+    /** One that nobody observes. */
+    public CoordinatorClient(CoordinatorSettings settings) {
+        this(settings, ObservationRegistry.NOOP);
+    }
+
+    /** With a connection pool of its own. */
+    public CoordinatorClient(CoordinatorSettings settings, ObservationRegistry observations) {
+        this.transport = new CoordinatorTransport(settings);
+        this.observed = new ObservedDecisions(observations);
+    }
+
+    /**
+     * Checks that the coordinators are one cluster, now and from then on. While they are not, this client sends nothing
+     * else to them. Call it once, before the first request.
+     *
+     * @return why they are not one cluster; empty if they are, or if too few respond to tell
+     */
+    public Optional<String> checkCluster() {
+        return transport.cluster().start();
+    }
+
+    /**
+     * Asks for the decision to commit, with the carried list.
+     *
+     * @param budget for the decision of a coordinator that has taken the request, or may have
+     * @param timeLeft until the transaction's deadline: it ends as soon as no coordinator can take the request in time
+     */
+    public CommitReply commit(
+            TransactionId transaction, List<BranchRequest> branches, Duration budget, Duration timeLeft) {
+        return commit(transaction, branches, budget, timeLeft, true);
+    }
+
+    /** The same; without {@code await} the coordinator responds at the decision, for a caller that commits all branches itself. */
+    public CommitReply commit(
+            TransactionId transaction,
+            List<BranchRequest> branches,
+            Duration budget,
+            Duration timeLeft,
+            boolean await) {
+        return observed.observe(
+                "commit", headers -> commit(transaction, branches, headers, new Budget(budget, timeLeft), await));
+    }
+
+    private CommitReply commit(
+            TransactionId transaction,
+            List<BranchRequest> branches,
+            Map<String, String> headers,
+            Budget budget,
+            boolean await) {
+        boolean asks = branches.stream().anyMatch(branch -> branch.vote() == null);
+        Duration voting = asks ? budget.voting() : null;
+        String body = json.writeValueAsString(new CommitRequest(voting, branches, "decision"));
+        String path = path(transaction, "commit");
+        RequestResult reply = asks
+                ? transport.commit(path, body, headers, budget)
+                : transport.commit(
+                        new GroupedCommit(transaction.value(), branches, headers.get(TraceParent.NAME)),
+                        path,
+                        body,
+                        headers,
+                        budget,
+                        await);
+        return isRefusedAsUnknown(reply, branches)
+                ? new CommitReply.NothingDecided("the coordinators do not support held branches: upgrade them"
+                        + " before the services, or set concordat.prepare=on-return")
+                : CommitReply.of(reply, this::decision);
+    }
+
+    /**
+     * Waits until every branch of a committed transaction has been told, or the time is over, whatever the coordinators answer until
+     * then: the caller would write over what it cannot see. It says nothing of the outcome, which is decided.
+     *
+     * @return the participants that have not confirmed the commit; all that wrote, if no coordinator reported the branches in time
+     */
+    public List<String> awaitCompletion(TransactionId transaction, List<BranchRequest> branches, Duration limit) {
+        List<String> unconfirmed = branches.stream()
+                .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
+                .map(BranchRequest::participant)
+                .distinct()
+                .toList();
+        String body = json.writeValueAsString(new CommitRequest(null, branches, "completion"));
+        long end = System.nanoTime() + limit.toNanos();
+        int turn = 0;
+        try {
+            for (Duration left = limit; left.toMillis() > 0; left = Duration.ofNanos(end - System.nanoTime())) {
+                RequestResult reply = transport.awaitBranches(turn, path(transaction, "commit"), body, left);
+                if (!(CommitReply.of(reply, this::decision) instanceof CommitReply.Committed committed)) {
+                    LOG.debug(
+                            "Could not determine whether a commit is complete, transaction={}, reply={}",
+                            transaction,
+                            reply);
+                    turn++;
+                } else if (committed.carriedOut()) {
+                    return List.of();
+                } else if (reply instanceof RequestResult.Answered answered) {
+                    unconfirmed = unconfirmed(tree(answered.body()).path("branches"), unconfirmed);
+                }
+                pause(reply, end);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return unconfirmed;
+    }
+
+    private static List<String> unconfirmed(JsonNode branches, List<String> before) {
+        List<String> open = branches.valueStream()
+                .filter(branch -> !List.of("committed", "read-only")
+                        .contains(branch.path("state").asString("")))
+                .map(branch -> branch.path("participant").asString(""))
+                .distinct()
+                .toList();
+        return open.isEmpty() ? before : open;
+    }
+
+    /** Until the next question: nodes may refuse it, or be set to wait for nobody. */
+    private static void pause(RequestResult reply, long end) throws InterruptedException {
+        Duration away = reply instanceof RequestResult.NotDelivered refused ? refused.away() : Duration.ZERO;
+        TimeUnit.NANOSECONDS.sleep(Math.min(Math.max(away.toNanos(), PAUSE.toNanos()), end - System.nanoTime()));
+    }
+
+    /** Coordinators of builds before {@code prepare=on-request} refuse the field that names an instance. */
+    private static boolean isRefusedAsUnknown(RequestResult reply, List<BranchRequest> branches) {
+        return reply instanceof RequestResult.Answered answered
+                && answered.status() == BAD_REQUEST
+                && answered.body().contains("instance")
+                && branches.stream().anyMatch(branch -> branch.instance() != null);
+    }
+
+    /** Asks for the decision to abort. */
+    public CommitReply abort(TransactionId transaction, String reason, List<BranchRequest> branches, Duration budget) {
+        return observed.observe("abort", headers -> abort(transaction, reason, branches, headers, budget));
+    }
+
+    private CommitReply abort(
+            TransactionId transaction,
+            String reason,
+            List<BranchRequest> branches,
+            Map<String, String> headers,
+            Duration budget) {
+        String body = json.writeValueAsString(new AbortRequest(reason, branches));
+        RequestResult reply = transport.post(path(transaction, "abort"), body, headers, Budget.of(budget));
+        if (isRefusedAsUnknown(reply, branches)) {
+            String older = json.writeValueAsString(new AbortRequest(
+                    reason,
+                    branches.stream().map(CoordinatorClient::withoutInstance).toList()));
+            reply = transport.post(path(transaction, "abort"), older, headers, Budget.of(budget));
+        }
+        return CommitReply.of(reply, this::decision);
+    }
+
+    private static BranchRequest withoutInstance(BranchRequest branch) {
+        return new BranchRequest(branch.branch(), branch.participant(), branch.vote(), branch.callback());
+    }
+
+    private static String path(TransactionId transaction, String call) {
+        return "/v1/transactions/" + transaction + "/" + call;
+    }
+
+    private DecisionAnswer decision(RequestResult.Answered answer) {
+        JsonNode body = tree(answer.body());
+        return new DecisionAnswer(
+                answer.status(),
+                body.path("type").asString(""),
+                body.path("status").asString(""),
+                body.path("reason").asString(""),
+                body.path("detail").asString(""));
+    }
+
+    private JsonNode tree(String body) {
+        try {
+            return json.readTree(body.isBlank() ? "{}" : body);
+        } catch (JacksonException e) {
+            LOG.debug("A coordinator's response is not JSON", e);
+            return json.createObjectNode();
+        }
+    }
+
+    /**
+     * Asks about prepared branches, of older coordinators without the name of the participant; empty if no coordinator
+     * gave a usable answer.
+     */
+    public Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, Duration budget) {
+        String body = json.writeValueAsString(new OutcomesRequest(inquiries));
+        String older = json.writeValueAsString(new OutcomesRequest(
+                inquiries.stream().map(Inquiry::withoutParticipant).toList()));
+        if (transport.sendEither("/v1/outcomes", body, older, budget) instanceof RequestResult.Answered answered
+                && answered.status() == OK) {
+            try {
+                return Optional.of(json.readValue(answered.body(), OutcomesResponse.class));
+            } catch (JacksonException e) {
+                LOG.warn("A coordinator's response about branches in doubt is malformed", e);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Registers an instance or renews its lease.
+     *
+     * @param cluster that the participant takes decisions from
+     */
+    public LeaseReply renew(
+            String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
+        RequestResult reply =
+                transport.send("PUT", path(participant, instance), json.writeValueAsString(lease), budget);
+        if (!(reply instanceof RequestResult.Answered answered)) {
+            return LeaseReply.failed(reply.toString(), LeaseReply.Kind.UNREACHABLE);
+        }
+        if (answered.status() != OK) {
+            return refusal(decision(answered));
+        }
+        JsonNode body = tree(answered.body());
+        // Any node answers; the leader does so without asking another one first.
+        transport.lead(body.path("leader").asString(""));
+        String foreign = foreign(cluster, body.path("cluster").asString(cluster));
+        Duration closedFor = duration(body.path("closedFor").asString(""));
+        return foreign == null && body.hasNonNull("channel")
+                ? new LeaseReply(null, closedFor, LeaseReply.Kind.POLLING)
+                : new LeaseReply(foreign, closedFor);
+    }
+
+    private static LeaseReply refusal(DecisionAnswer problem) {
+        String slug = ProblemType.slugOf(problem.type());
+        String text = problem.status() + " " + slug + ": " + problem.detail();
+        return switch (slug) {
+            case "invalid-request" -> LeaseReply.failed(text, LeaseReply.Kind.UNSUPPORTED);
+            case "database-conflict" -> LeaseReply.failed(text, LeaseReply.Kind.CONFLICT);
+            case "url-not-allowed" ->
+                LeaseReply.failed(
+                        text
+                                + " The URL comes from concordat.participant.url, or else from the server's address and port.",
+                        LeaseReply.Kind.REFUSED);
+            case "unauthenticated", "forbidden" ->
+                LeaseReply.failed(
+                        text + " Set concordat.coordinator.token to the token of this participant.",
+                        LeaseReply.Kind.REFUSED);
+            default -> LeaseReply.failed(text, LeaseReply.Kind.REFUSED);
+        };
+    }
+
+    /** Returns a client for long polls, which shares this one's connections and preferred node. */
+    public PollClient polls() {
+        return new PollClient(transport);
+    }
+
+    /** An older coordinator does not say where it belongs to. */
+    private static @Nullable String foreign(String own, String theirs) {
+        return own.equals(theirs)
+                ? null
+                : "the coordinators are cluster '" + theirs + "', but this service only accepts decisions of cluster '"
+                        + own + "': set concordat.cluster-id to the same value on both sides";
+    }
+
+    private static Duration duration(String text) {
+        try {
+            return text.isEmpty() ? Duration.ZERO : Duration.parse(text);
+        } catch (DateTimeParseException e) {
+            LOG.debug("A coordinator returned a malformed duration", e);
+            return Duration.ZERO;
+        }
+    }
+
+    /** The instances of a participant that are up, and where; empty if no coordinator answers. */
+    public Map<String, String> instances(ParticipantName participant, Duration budget) {
+        return listed(participant, budget).map(CoordinatorClient::instances).orElseGet(Map::of);
+    }
+
+    /** Returns what is outstanding for a participant; empty if no coordinator responds, or none knows it. */
+    public Optional<Backlog> backlog(ParticipantName participant, Duration budget) {
+        return listed(participant, budget)
+                .map(one ->
+                        new Backlog(one.path("inDoubt").asInt(0), instances(one).keySet()));
+    }
+
+    private Optional<JsonNode> listed(ParticipantName participant, Duration budget) {
+        return transport.send("GET", "/v1/participants", null, budget) instanceof RequestResult.Answered answered
+                        && answered.status() == OK
+                ? tree(answered.body())
+                        .path("participants")
+                        .valueStream()
+                        .filter(one -> one.path("participant").asString("").equals(participant.value()))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private static Map<String, String> instances(JsonNode participant) {
+        Map<String, String> found = new LinkedHashMap<>();
+        for (JsonNode instance : participant.path("instances")) {
+            if (instance.path("up").asBoolean(false)) {
+                found.put(
+                        instance.path("instance").asString(""),
+                        instance.path("url").asString(""));
+            }
+        }
+        return found;
+    }
+
+    /** Takes an instance out; one attempt at most per node, as the lease ends by itself. */
+    public void leave(ParticipantName participant, String instance, Duration budget) {
+        transport.send("DELETE", path(participant, instance), null, budget);
+    }
+
+    private static String path(ParticipantName participant, String instance) {
+        return "/v1/participants/" + participant + "/instances/" + URLEncoder.encode(instance, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.concordat.participant.internal.client;
+
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.observation.docs.ObservationDocumentation;
+
+/** What this service lets its {@code ObservationRegistry} see of its calls to coordinators. {@code docs/metrics.md} is made of it. */
+public enum CoordinatorObservation implements ObservationDocumentation {
+    /** Asking for a decision. */
+    DECISION("Requesting a decision from the coordinators, including"
+            + " retries; with tracing, the coordinators join the trace") {
+        @Override
+        public String getName() {
+            return "concordat.decision";
+        }
+
+        @Override
+        public String getContextualName() {
+            return "concordat decision";
+        }
+
+        @Override
+        public KeyName[] getLowCardinalityKeyNames() {
+            return Key.values();
+        }
+    },
+
+    /** Executing a polled order. */
+    ORDER("Executing a batch of branches that a poll returned; with tracing it joins the trace of one of them") {
+        @Override
+        public String getName() {
+            return "concordat.order";
+        }
+
+        @Override
+        public String getContextualName() {
+            return "concordat order";
+        }
+
+        @Override
+        public KeyName[] getLowCardinalityKeyNames() {
+            return OrderKey.values();
+        }
+    };
+
+    private final String description;
+
+    CoordinatorObservation(String description) {
+        this.description = description;
+    }
+
+    public String description() {
+        return description;
+    }
+
+    /** What an {@link #ORDER} is divided by. */
+    public enum OrderKey implements KeyName {
+        /** {@code prepare}, {@code commit} or {@code abort}. */
+        ACTION;
+
+        @Override
+        public String asString() {
+            return "action";
+        }
+    }
+
+    /** What a {@link #DECISION} is divided by. */
+    public enum Key implements KeyName {
+        /** What is asked for: {@code commit} or {@code abort}. */
+        ASKED("asked"),
+        /** {@code committed}, {@code aborted}, {@code nothing-decided} or {@code unknown}. */
+        ANSWER("answer");
+
+        private final String key;
+
+        Key(String key) {
+            this.key = key;
+        }
+
+        @Override
+        public String asString() {
+            return key;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package dev.concordat.participant.internal.client;
+
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * What one coordinator reports of its cluster at {@code GET /v1/cluster}, and the rules by which two reports cannot come from
+ * one cluster. The cluster id is of no use for this: nodes that each became a cluster of one all have the default id.
+ *
+ * @param members the URL of each member by its name; empty for a member that has not announced one
+ * @param standby whether this node has no vote
+ * @param lastIndex of this node's log or snapshot
+ */
+record NodeView(
+        String node,
+        String leader,
+        long term,
+        Map<String, String> members,
+        boolean standby,
+        long lastIndex,
+        long commitIndex) {
+
+    /** Empty for a node that has no leader, is joining or was removed: its report says nothing about the cluster. */
+    static Optional<NodeView> of(JsonNode body) {
+        String node = body.path("node").asString("");
+        String leader = body.path("leader").asString("");
+        Map<String, String> members = new LinkedHashMap<>();
+        boolean standby = false;
+        for (JsonNode member : body.path("members")) {
+            String name = member.path("node").asString("");
+            members.put(name, member.path("url").asString(""));
+            standby |= name.equals(node) && member.path("role").asString("").equals("standby");
+        }
+        if (!members.containsKey(node) || !members.containsKey(leader)) {
+            return Optional.empty();
+        }
+        JsonNode log = body.path("log");
+        long commit = log.path("commitIndex").asLong(-1);
+        long last = Math.max(
+                commit,
+                Math.max(
+                        log.path("lastIndex").asLong(-1),
+                        log.path("snapshotIndex").asLong(-1)));
+        return Optional.of(new NodeView(node, leader, body.path("term").asLong(0), members, standby, last, commit));
+    }
+
+    /**
+     * Why this view and one that was read after it are of different clusters; empty if they can be of one. During an
+     * election or a membership change one cluster can show a conflict for a moment, so callers must confirm it.
+     */
+    Optional<String> conflictWith(NodeView later) {
+        if (standby || later.standby) {
+            // A standby starts no election, so it keeps naming a former leader for as long as it is cut off.
+            return Optional.empty();
+        }
+        if (Collections.disjoint(members.keySet(), later.members.keySet()) || excludes(later) || later.excludes(this)) {
+            return Optional.of("their members are " + members.keySet() + " and " + later.members.keySet());
+        }
+        if (term == later.term && !leader.equals(later.leader)) {
+            return Optional.of("they have different leaders in one term, " + leader + " and " + later.leader);
+        }
+        if (!sharesLeaderWith(later) && hasOtherUrlsThan(later)) {
+            return Optional.of("their members have different URLs, " + members + " and " + later.members);
+        }
+        return contradictsLogOf(later) ? Optional.of("they have different logs") : Optional.empty();
+    }
+
+    private boolean leads() {
+        return node.equals(leader);
+    }
+
+    /** A leader always has the current membership. */
+    private boolean excludes(NodeView other) {
+        return leads() && !members.containsKey(other.leader);
+    }
+
+    /** Then different URLs can be those of a follower that is still catching up. */
+    private boolean sharesLeaderWith(NodeView other) {
+        return !node.equals(other.node) && term == other.term && leader.equals(other.leader);
+    }
+
+    private boolean hasOtherUrlsThan(NodeView other) {
+        List<String> comparable = members.keySet().stream()
+                .filter(name -> !url(name).isEmpty() && !other.url(name).isEmpty())
+                .toList();
+        return !comparable.isEmpty()
+                && comparable.stream().noneMatch(name -> url(name).equals(other.url(name)));
+    }
+
+    private String url(String member) {
+        return members.getOrDefault(member, "");
+    }
+
+    /** In Raft a node's term never decreases, and a leader has every entry that was committed in its term or before. */
+    private boolean contradictsLogOf(NodeView later) {
+        return later.term < term ? node.equals(later.node) : later.leads() && later.lastIndex < commitIndex;
+    }
+}

@@ -1,0 +1,100 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.protocol.TraceParent;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.Kind;
+import io.micrometer.observation.transport.SenderContext;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets calls for a decision be seen, and take the trace along that they are part of. Costs nothing where nobody looks. */
+final class ObservedDecisions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ObservedDecisions.class);
+    private static final Set<String> W3C = Set.of(TraceParent.NAME, "tracestate");
+
+    private final ObservationRegistry registry;
+
+    ObservedDecisions(ObservationRegistry registry) {
+        this.registry = registry;
+    }
+
+    /** One question, asked once whatever becomes of those who look on. */
+    private static final class Question {
+
+        private final Function<Map<String, String>, CommitReply> call;
+        private boolean asked;
+        private @Nullable CommitReply reply;
+
+        private Question(Function<Map<String, String>, CommitReply> call) {
+            this.call = call;
+        }
+
+        private CommitReply ask(Map<String, String> headers) {
+            asked = true;
+            CommitReply answer = call.apply(headers);
+            reply = answer;
+            return answer;
+        }
+    }
+
+    /** @param call gets the headers to send */
+    CommitReply observe(String asked, Function<Map<String, String>, CommitReply> call) {
+        if (registry.isNoop()) {
+            return call.apply(Map.of());
+        }
+        Question question = new Question(call);
+        try {
+            return observed(asked, question);
+        } catch (RuntimeException e) {
+            CommitReply reply = question.reply;
+            if (question.asked && reply == null) {
+                throw e;
+            }
+            // A meter or a tracer has failed, and what was decided is decided.
+            LOG.warn("Could not record the observation of a decision, request={}, problem={}", asked, e.toString());
+            return reply == null ? question.ask(Map.of()) : reply;
+        }
+    }
+
+    private CommitReply observed(String asked, Question question) {
+        Map<String, String> headers = new TreeMap<>();
+        SenderContext<Map<String, String>> context = new SenderContext<>(ObservedDecisions::send, Kind.CLIENT);
+        context.setCarrier(headers);
+        context.setRemoteServiceName("concordat-coordinator");
+        Observation observation = CoordinatorObservation.DECISION
+                .observation(registry, () -> context)
+                .lowCardinalityKeyValue(CoordinatorObservation.Key.ASKED.withValue(asked))
+                .lowCardinalityKeyValue(CoordinatorObservation.Key.ANSWER.withValue("unknown"));
+        return observation.observe(() -> {
+            CommitReply reply = question.ask(headers);
+            observation.lowCardinalityKeyValue(CoordinatorObservation.Key.ANSWER.withValue(word(reply)));
+            return reply;
+        });
+    }
+
+    /** Baggage concerns the services, and may be what no header can hold. */
+    private static void send(@Nullable Map<String, String> headers, String name, String value) {
+        if (headers != null && W3C.contains(name.toLowerCase(Locale.ROOT))) {
+            headers.put(name, value);
+        }
+    }
+
+    private static String word(CommitReply reply) {
+        if (reply instanceof CommitReply.Committed) {
+            return "committed";
+        }
+        if (reply instanceof CommitReply.Aborted) {
+            return "aborted";
+        }
+        return reply instanceof CommitReply.NothingDecided ? "nothing-decided" : "unknown";
+    }
+}

@@ -1,0 +1,79 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.protocol.PollRequest;
+import dev.concordat.protocol.PollResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Sends long polls to the preferred coordinator, and to the next one while that fails. A poll is never hedged or repeated here: its
+ * slot does that. Thread-safe.
+ */
+public final class PollClient {
+
+    /** Added to the timeout of a poll before its connection counts as dead. */
+    private static final Duration MARGIN = Duration.ofSeconds(3);
+
+    private static final int MAX_SHOWN = 300;
+
+    private final CoordinatorTransport transport;
+    private final AtomicInteger skipped = new AtomicInteger();
+    private final AtomicInteger probes = new AtomicInteger();
+
+    PollClient(CoordinatorTransport transport) {
+        this.transport = transport;
+    }
+
+    /** Runs the listener when another node leads or is preferred; polls that are open elsewhere may then never return. */
+    public void onNewLeader(Runnable listener) {
+        transport.onPreferred(() -> {
+            skipped.set(0);
+            listener.run();
+        });
+    }
+
+    /** Ends the polls in progress. */
+    public void abort() {
+        transport.abortBlocking();
+    }
+
+    /** Returns the number of coordinators. */
+    public int nodes() {
+        return transport.nodes();
+    }
+
+    /**
+     * Sends one poll on the calling thread.
+     *
+     * @throws IOException if the poll failed; it may have arrived
+     */
+    public PollResponse poll(PollRequest request) throws IOException {
+        // Such a poll doubts the usual path, so it tries the other nodes in turn, and is followed if it finds an order.
+        boolean probe = Boolean.TRUE.equals(request.idle());
+        int turn = probe
+                ? Math.floorMod(skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodes() - 1), nodes())
+                : skipped.get();
+        try {
+            Duration limit =
+                    Objects.requireNonNullElse(request.timeout(), Duration.ZERO).plus(MARGIN);
+            BlockingConnections.Response response =
+                    transport.sendOnce(turn, PollRequest.PATH, WireJson.MAPPER.writeValueAsBytes(request), limit);
+            if (response.status() != 200) {
+                String line = response.body().replaceAll("\\s+", " ");
+                throw new IOException(
+                        "status " + response.status() + " " + line.substring(0, Math.min(line.length(), MAX_SHOWN)));
+            }
+            PollResponse polled =
+                    Objects.requireNonNull(WireJson.MAPPER.readValue(response.body(), PollResponse.class));
+            if (probe && polled.order() != null) {
+                skipped.set(turn);
+            }
+            return polled;
+        } catch (IOException | RuntimeException e) {
+            skipped.compareAndSet(turn, (turn + 1) % nodes());
+            throw e instanceof IOException failed ? failed : new IOException("the response to a poll is not usable", e);
+        }
+    }
+}

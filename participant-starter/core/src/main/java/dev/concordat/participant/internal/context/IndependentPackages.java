@@ -1,0 +1,103 @@
+package dev.concordat.participant.internal.context;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Recognizes local transactions of infrastructure libraries, which commit independently of the global transaction. As branches,
+ * their session and lock rows would be invisible and locked until the decision, and an abort would undo them.
+ *
+ * <p>What counts is the code that <em>begins</em> a local transaction. A library that joins the application's local transaction, or
+ * calls application code, does not make the application's writes independent. Thread-safe.
+ */
+public final class IndependentPackages {
+
+    private static final List<String> LIBRARIES = List.of(
+            "org.springframework.session.jdbc",
+            "org.springframework.integration.jdbc.lock",
+            "org.springframework.batch.core.repository",
+            "org.springframework.cloud.task.repository",
+            "org.springframework.security.oauth2.client.JdbcOAuth2AuthorizedClientService",
+            "org.springframework.security.web.authentication.rememberme.JdbcTokenRepositoryImpl",
+            "net.javacrumbs.shedlock.provider",
+            "io.github.bucket4j.postgresql");
+
+    /** Frames between the code that uses a database and the starter. */
+    private static final List<String> PLUMBING = List.of(
+            "dev.concordat.participant.internal.context",
+            "dev.concordat.participant.internal.jdbc",
+            "dev.concordat.participant.internal.resource",
+            "java",
+            "jdk",
+            "sun",
+            "com.sun.proxy",
+            "org.springframework.aop",
+            "org.springframework.cglib",
+            "org.springframework.dao",
+            "org.springframework.data",
+            "org.springframework.jdbc",
+            "org.springframework.orm",
+            "org.springframework.transaction",
+            "org.hibernate",
+            "org.jooq");
+
+    /** The built-in libraries only. */
+    public static final IndependentPackages DEFAULTS = new IndependentPackages(List.of());
+
+    private static final int MAX_FRAMES = 64;
+
+    private final List<String> packages;
+    private final StackWalker stack = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+    private final ClassValue<Boolean> plumbing = new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> type) {
+            return type.getName().contains("$$") || isIn(PLUMBING, type.getName());
+        }
+    };
+
+    /** @param additional packages, with their subpackages, or classes */
+    public IndependentPackages(Collection<String> additional) {
+        this.packages = Stream.concat(LIBRARIES.stream(), additional.stream()).toList();
+    }
+
+    /**
+     * Whether listed code begins the Spring transaction that is starting on this thread.
+     *
+     * @param name of the transaction: the annotated method, or empty for a template
+     */
+    boolean begins(String name) {
+        // The methods of a Spring Data repository are named after Spring Data's own class.
+        return (name.isEmpty() || isIn(PLUMBING, name)) ? isCaller() : isIn(packages, name);
+    }
+
+    /** Whether the nearest caller outside the data access frameworks is listed. */
+    public boolean isCaller() {
+        return isNearest(plumbing::get);
+    }
+
+    /** Whether the nearest caller that is not of the given kind is listed. No framework may be in between. */
+    public boolean isDirectCallerOf(Class<?> kind) {
+        return isNearest(type -> type == IndependentPackages.class || kind.isAssignableFrom(type));
+    }
+
+    private boolean isNearest(Predicate<Class<?>> skipped) {
+        return stack.walk(frames -> frames.limit(MAX_FRAMES)
+                .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
+                .filter(skipped.negate())
+                .findFirst()
+                .filter(type -> isIn(packages, type.getName()))
+                .isPresent());
+    }
+
+    private static boolean isIn(List<String> prefixes, String name) {
+        for (String prefix : prefixes) {
+            if (name.startsWith(prefix)
+                    && (name.length() == prefix.length() || ".$".indexOf(name.charAt(prefix.length())) >= 0)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

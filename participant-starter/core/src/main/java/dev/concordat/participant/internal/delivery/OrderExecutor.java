@@ -1,0 +1,159 @@
+package dev.concordat.participant.internal.delivery;
+
+import dev.concordat.participant.BranchAnswer;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.client.CoordinatorObservation;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.protocol.BranchCall;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.PollOrder;
+import dev.concordat.protocol.TraceParent;
+import dev.concordat.protocol.TransactionId;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.ReceiverContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Executes polled orders, and the commits of branches whose transaction this instance began. The coordinators send an order for those
+ * too; it gets the result of the initiator's commit instead of racing it in the database. Thread-safe.
+ */
+final class OrderExecutor {
+
+    private static final int MAX_SHARED = 10_000;
+    private static final int MAX_DETAIL = 500;
+
+    /** The order follows the decision within milliseconds. A later one checks the evidence in the database. */
+    private static final Duration SHARED_FOR = Duration.ofSeconds(1);
+
+    private final PhaseTwo phaseTwo;
+    private final String cluster;
+    private final String instance;
+    private final ObservationRegistry observations;
+    private final ExpiringCache<BranchKey, SharedCommit> shared =
+            new ExpiringCache<>(MAX_SHARED, SHARED_FOR, System::nanoTime);
+
+    /** A commit that the first of two threads executes. */
+    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<BranchAnswer> answer) {}
+
+    /** @param instance name of this process as the holder of open transactions */
+    OrderExecutor(PhaseTwo phaseTwo, String cluster, String instance, ObservationRegistry observations) {
+        this.phaseTwo = phaseTwo;
+        this.cluster = cluster;
+        this.instance = instance;
+        this.observations = observations;
+    }
+
+    /** Notes that this instance is about to request the commit of these branches of its own. */
+    void expect(List<BranchKey> branches) {
+        branches.forEach(key -> shared.put(key, new SharedCommit(new AtomicBoolean(), new CompletableFuture<>())));
+    }
+
+    /** Commits branches of a transaction that is decided; returns whether all of them are committed within the time. */
+    boolean commitOwn(List<BranchKey> branches, Duration within) {
+        return commit(branches, own -> phaseTwo.carryOut(Order.COMMIT, own, within), within).values().stream()
+                .allMatch(answer -> answer.result() == CommitResult.DONE);
+    }
+
+    List<BranchResult> execute(PollOrder order) {
+        if (!cluster.equals(order.coordinator())) {
+            throw new IllegalStateException(
+                    "The order is from cluster " + order.coordinator() + ", and concordat.cluster-id is " + cluster);
+        }
+        List<BranchResult> results = new ArrayList<>();
+        observation(order).observe(() -> answers(order).forEach((key, answer) -> results.add(result(key, answer))));
+        return results;
+    }
+
+    private Map<BranchKey, BranchAnswer> answers(PollOrder order) {
+        Order action = Order.valueOf(order.action().toUpperCase(Locale.ROOT));
+        List<BranchKey> branches = order.branches().stream()
+                .map(call -> new BranchKey(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
+                .toList();
+        if (order.instance() != null && !order.instance().equals(instance)) {
+            return phaseTwo.carryOutForAnother(action, branches);
+        }
+        return action == Order.COMMIT
+                ? commit(branches, own -> phaseTwo.carryOut(action, own), SHARED_FOR)
+                : phaseTwo.carryOut(action, branches);
+    }
+
+    private Map<BranchKey, BranchAnswer> commit(
+            List<BranchKey> branches, Function<List<BranchKey>, Map<BranchKey, BranchAnswer>> work, Duration wait) {
+        long end = System.nanoTime() + wait.toNanos();
+        Map<BranchKey, SharedCommit> claimed = new HashMap<>();
+        Map<BranchKey, SharedCommit> awaited = new HashMap<>();
+        for (BranchKey key : branches) {
+            shared.get(key)
+                    .ifPresent(commit -> (commit.claimed().getAndSet(true) ? awaited : claimed).put(key, commit));
+        }
+        Map<BranchKey, BranchAnswer> answers = new LinkedHashMap<>(work.apply(
+                branches.stream().filter(key -> !awaited.containsKey(key)).toList()));
+        claimed.forEach((key, commit) -> commit.answer().complete(answers.get(key)));
+        awaited.forEach((key, commit) -> {
+            shared.remove(key);
+            answers.put(key, await(commit.answer(), end));
+        });
+        return answers;
+    }
+
+    private static BranchAnswer await(Future<BranchAnswer> answer, long end) {
+        try {
+            return answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            return new BranchAnswer(CommitResult.RETRY, "the commit is still in progress");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return new BranchAnswer(CommitResult.RETRY, "shutting down");
+        }
+    }
+
+    private static BranchResult result(BranchKey key, BranchAnswer answer) {
+        String detail = answer.detail();
+        return new BranchResult(
+                key.transaction().value(),
+                key.branch().value(),
+                answer.result().wireName(),
+                detail == null ? null : detail.substring(0, Math.min(detail.length(), MAX_DETAIL)));
+    }
+
+    /** Joins the trace of the first transaction that has one, as the server observation of a callback does. */
+    private Observation observation(PollOrder order) {
+        return CoordinatorObservation.ORDER
+                .observation(observations, () -> {
+                    ReceiverContext<PollOrder> context = new ReceiverContext<>(OrderExecutor::header);
+                    context.setCarrier(order);
+                    return context;
+                })
+                .lowCardinalityKeyValue(CoordinatorObservation.OrderKey.ACTION.withValue(order.action()));
+    }
+
+    private static @Nullable String header(PollOrder order, String name) {
+        return TraceParent.NAME.equalsIgnoreCase(name)
+                ? order.branches().stream()
+                        .map(BranchCall::traceparent)
+                        .filter(Objects::nonNull)
+                        .findFirst()
+                        .orElse(null)
+                : null;
+    }
+}

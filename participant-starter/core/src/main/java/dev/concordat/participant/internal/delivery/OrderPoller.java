@@ -1,0 +1,255 @@
+package dev.concordat.participant.internal.delivery;
+
+import dev.concordat.participant.internal.client.PollClient;
+import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PollOrder;
+import dev.concordat.protocol.PollRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a long poll open at the coordinators and executes the orders that it returns. Each slot is a thread that polls, executes, and
+ * reports with its next poll. An idle instance has one poll open; a busy one has two, so that an order costs one request and one that
+ * takes long holds up no other. Thread-safe.
+ */
+final class OrderPoller {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OrderPoller.class);
+
+    private static final int MOST_OPEN = 2;
+    private static final Duration PROBE_TIMEOUT = Duration.ofMillis(100);
+    private static final long FIRST_PAUSE_MILLIS = 25;
+    private static final long LONGEST_PAUSE_MILLIS = 500;
+
+    /** A leader change makes polls fail for less time than this. */
+    private static final Duration FAILING_AFTER = Duration.ofSeconds(5);
+
+    private final PollClient client;
+    private final ParticipantName participant;
+    private final String channel;
+    private final Function<PollOrder, List<BranchResult>> executor;
+
+    private final Map<Integer, Thread> threads = new HashMap<>();
+
+    /** Slots whose poll is open at the current leader. */
+    private final Set<Integer> open = new HashSet<>();
+
+    /** Slots that execute an order or send its results. */
+    private final Set<Integer> working = new HashSet<>();
+
+    private boolean running;
+    private long lastOrderAt = System.nanoTime() - PROBE_TIMEOUT.toNanos();
+    private int failures;
+    private long failingSince;
+    private @Nullable String problem;
+
+    OrderPoller(
+            PollClient client,
+            ParticipantName participant,
+            String channel,
+            Function<PollOrder, List<BranchResult>> executor) {
+        this.client = client;
+        this.participant = participant;
+        this.channel = channel;
+        this.executor = executor;
+    }
+
+    synchronized void start() {
+        running = true;
+        keepOneOpen();
+    }
+
+    /** Opens a poll at the new leader. Those at the old one may hang until they time out, and no longer count. */
+    synchronized void reconnect() {
+        open.clear();
+        keepOneOpen();
+    }
+
+    /**
+     * Sends one short poll by another path, because a branch is waiting and no order has come. A poll at a node that froze or vanished
+     * shows no error until it times out, and an order that was given to it is lost.
+     */
+    synchronized void probe() {
+        if (working.isEmpty() && !open.isEmpty() && System.nanoTime() - lastOrderAt > PROBE_TIMEOUT.toNanos()) {
+            freeSlot()
+                    .ifPresent(slot -> begin(
+                            new PollRequest(participant.value(), channel, slot, PROBE_TIMEOUT, null, null, true)));
+        }
+    }
+
+    /** Returns why polls have been failing for some time; null if they work. */
+    synchronized @Nullable String problem() {
+        return problem;
+    }
+
+    /** Stops polling. Orders in progress have until the limit to finish and to send their results. */
+    synchronized void stop(Duration limit) throws InterruptedException {
+        running = false;
+        long end = System.nanoTime() + limit.toNanos();
+        try {
+            while (!working.isEmpty() && end - System.nanoTime() > 0) {
+                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            }
+        } finally {
+            threads.values().forEach(Thread::interrupt);
+            client.abort();
+        }
+    }
+
+    private void keepOneOpen() {
+        if (open.isEmpty()) {
+            freeSlot().ifPresent(slot -> {
+                begin(request(slot, true, null, null));
+                open.add(slot);
+            });
+        }
+    }
+
+    private OptionalInt freeSlot() {
+        return IntStream.range(0, running ? PollRequest.SLOTS : 0)
+                .filter(slot -> !threads.containsKey(slot))
+                .findFirst();
+    }
+
+    private void begin(PollRequest first) {
+        // It outlives the transaction that may start it, so it inherits nothing.
+        Thread thread = new Thread(null, () -> run(first), "concordat-poll-" + first.slot(), 0, false);
+        thread.setDaemon(true);
+        thread.start();
+        threads.put(first.slot(), thread);
+    }
+
+    private void run(PollRequest first) {
+        try {
+            PollRequest next = first;
+            while (next != null) {
+                next = step(next);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } finally {
+            ended(first.slot());
+        }
+    }
+
+    /** Sends one poll and returns the next of its slot; null if the slot is not needed. */
+    private @Nullable PollRequest step(PollRequest request) throws InterruptedException {
+        int slot = request.slot();
+        PollOrder order;
+        try {
+            order = client.poll(request).order();
+        } catch (IOException e) {
+            Thread.sleep(failed(e));
+            // The same slot polls again, which makes the leader redeliver an order that was lost with the response.
+            return retried(request);
+        }
+        if (!received(slot, order != null, request.idle() != null)) {
+            return order == null ? null : request(slot, false, order.id(), execute(order));
+        }
+        if (order == null) {
+            return request.timeout() != null && mayOpen(slot, 1) ? request(slot, true, null, null) : null;
+        }
+        List<BranchResult> results = execute(order);
+        return request(slot, mayOpen(slot, MOST_OPEN), order.id(), results);
+    }
+
+    private List<BranchResult> execute(PollOrder order) {
+        try {
+            return executor.apply(order);
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "Could not execute an order of the coordinators, which will send it again, action={}",
+                    order.action(),
+                    e);
+            return List.of();
+        }
+    }
+
+    private PollRequest request(int slot, boolean waits, @Nullable String order, @Nullable List<BranchResult> results) {
+        return new PollRequest(
+                participant.value(), channel, slot, waits ? PollRequest.MAX_TIMEOUT : null, order, results);
+    }
+
+    /** Returns whether polling goes on. */
+    private synchronized boolean received(int slot, boolean hasOrder, boolean probed) {
+        if (problem != null) {
+            LOG.info("Polling the coordinators for orders works again, participant={}", participant);
+        }
+        failures = 0;
+        problem = null;
+        open.remove(slot);
+        if (hasOrder) {
+            lastOrderAt = System.nanoTime();
+            if (probed) {
+                open.clear();
+            }
+            working.add(slot);
+            keepOneOpen();
+        }
+        return running;
+    }
+
+    private synchronized boolean mayOpen(int slot, int limit) {
+        if (!running || open.size() >= limit) {
+            return false;
+        }
+        open.add(slot);
+        working.remove(slot);
+        return true;
+    }
+
+    /** While no coordinator responds, one slot goes on trying; the orders of the others time out and are sent again. */
+    private synchronized @Nullable PollRequest retried(PollRequest request) {
+        open.remove(request.slot());
+        if (!running || request.idle() != null || (failures > client.nodes() * MOST_OPEN && !open.isEmpty())) {
+            return null;
+        }
+        if (request.timeout() == null && failures <= client.nodes()) {
+            return request;
+        }
+        open.add(request.slot());
+        working.remove(request.slot());
+        return request(request.slot(), true, request.order(), request.results());
+    }
+
+    /** Returns the pause before the next attempt, which grows once every node has failed. */
+    private synchronized long failed(IOException failure) {
+        if (failures++ == 0) {
+            failingSince = System.nanoTime();
+        }
+        if (problem == null && running && System.nanoTime() - failingSince > FAILING_AFTER.toNanos()) {
+            problem = failure.toString();
+            LOG.warn(
+                    "Could not poll the coordinators for orders, retrying. Check that concordat.coordinator.urls is reachable and that proxies keep long polls open, path={}, seconds={}, participant={}, problem={}",
+                    PollRequest.PATH,
+                    PollRequest.MAX_TIMEOUT.toSeconds(),
+                    participant,
+                    problem);
+        }
+        int rounds = Math.min(failures / client.nodes(), Byte.SIZE);
+        return failures == 1 || failures % client.nodes() != 0
+                ? 0
+                : Math.min(FIRST_PAUSE_MILLIS << rounds, LONGEST_PAUSE_MILLIS);
+    }
+
+    private synchronized void ended(int slot) {
+        threads.remove(slot);
+        open.remove(slot);
+        working.remove(slot);
+        notifyAll();
+        keepOneOpen();
+    }
+}

@@ -1,0 +1,81 @@
+package dev.concordat.participant.internal.delivery;
+
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.client.Backlog;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Delays a graceful shutdown until the prepared branches are finished or left to other instances, within a limit. */
+final class ShutdownDrain {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ShutdownDrain.class);
+    private static final long FIRST_PAUSE_MILLIS = 20;
+    private static final long LONGEST_PAUSE_MILLIS = 250;
+
+    private final BranchResource resource;
+    private final Supplier<Optional<Backlog>> backlog;
+    private final Runnable inquiry;
+    private final List<String> ownNames;
+
+    /** @param inquiry requests the outcomes of all prepared branches and executes them */
+    ShutdownDrain(
+            BranchResource resource, Supplier<Optional<Backlog>> backlog, Runnable inquiry, List<String> ownNames) {
+        this.resource = resource;
+        this.backlog = backlog;
+        this.inquiry = inquiry;
+        this.ownNames = ownNames;
+    }
+
+    /**
+     * Returns false if it gave up.
+     *
+     * @param polls whether orders still arrive; callbacks do not, as the web server has stopped
+     */
+    boolean run(Duration limit, boolean polls) throws InterruptedException {
+        long end = System.nanoTime() + limit.toNanos();
+        // Other instances go on preparing in the same database; their later branches are not waited for.
+        Set<BranchKey> waiting = prepared();
+        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, LONGEST_PAUSE_MILLIS)) {
+            Optional<Backlog> known = waiting.isEmpty() && !polls ? Optional.empty() : backlog.get();
+            if (waiting.isEmpty() && known.filter(this::needsThisInstance).isEmpty()) {
+                return true;
+            }
+            // With polling, an order may come as soon as an election is over.
+            if ((known.isEmpty() && !polls) || System.nanoTime() - end > 0) {
+                break;
+            }
+            Thread.sleep(pause);
+            if (!polls) {
+                inquiry.run();
+            }
+            waiting.retainAll(prepared());
+        }
+        if (!waiting.isEmpty()) {
+            LOG.warn(
+                    "Shutting down with prepared branches whose outcome is not known yet. They keep their locks until another instance, or the next start, finishes them; concordat.participant.drain sets the wait, count={}, first={}",
+                    waiting.size(),
+                    waiting.iterator().next());
+        }
+        return false;
+    }
+
+    /** A branch that is committed here stays open at the coordinators until some instance confirms its order. */
+    private boolean needsThisInstance(Backlog known) {
+        return known.branches() > 0 && ownNames.containsAll(known.instances());
+    }
+
+    private Set<BranchKey> prepared() {
+        return resource.inDoubt().stream()
+                .map(InDoubtBranch::branch)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+}

@@ -1,0 +1,166 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.GlobalTransactionCallback;
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.context.BranchScope;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+
+/** The template over the coordinators. */
+public final class CoordinatedTransactionTemplate implements GlobalTransactionTemplate, DisposableBean {
+
+    private final Initiator initiator;
+    private final LocalSuspension locals;
+
+    /** For the given service, whose local transactions these managers can suspend. */
+    public CoordinatedTransactionTemplate(
+            CoordinatorClient coordinators,
+            InitiatorSettings settings,
+            Supplier<List<PlatformTransactionManager>> managers) {
+        this(coordinators, settings, managers, new IncompleteCommits(), () -> OwnBranches.NONE);
+    }
+
+    /** The same, with the reporter of commits that participants confirm late, and the service's own branches. */
+    public CoordinatedTransactionTemplate(
+            CoordinatorClient coordinators,
+            InitiatorSettings settings,
+            Supplier<List<PlatformTransactionManager>> managers,
+            IncompleteCommits incomplete,
+            Supplier<OwnBranches> ownBranches) {
+        this.initiator = new Initiator(coordinators, settings, incomplete, ownBranches);
+        this.locals = new LocalSuspension(managers);
+    }
+
+    /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */
+    @Override
+    public void destroy() {
+        initiator.close();
+    }
+
+    @Override
+    public <T extends @Nullable Object, E extends Throwable> T execute(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        boolean present = BranchScope.current().isPresent();
+        return switch (options.propagation()) {
+            case REQUIRED -> present ? join(options, callback) : beginHere(options, callback);
+            case REQUIRES_NEW -> aside(() -> begin(options, callback));
+            case SUPPORTS -> present ? join(options, callback) : callback.execute(null);
+            case MANDATORY -> {
+                if (!present) {
+                    throw new IllegalTransactionStateException("No global transaction is active, but the propagation is"
+                            + " MANDATORY. Call this method inside a global transaction");
+                }
+                yield join(options, callback);
+            }
+            case NOT_SUPPORTED -> present ? aside(() -> without(callback)) : callback.execute(null);
+            case NEVER -> {
+                if (present) {
+                    throw new IllegalTransactionStateException("A global transaction is active, but the propagation is"
+                            + " NEVER. Call this method outside of global transactions");
+                }
+                yield callback.execute(null);
+            }
+        };
+    }
+
+    /** A thread that has lost the transaction which it was started in must not begin another one by mistake. */
+    private <T extends @Nullable Object, E extends Throwable> T beginHere(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        BranchScope.refuseOnStrayThread();
+        return begin(options, callback);
+    }
+
+    /** Work that is done while the present transactions, global and local, are set aside. */
+    @FunctionalInterface
+    private interface Work<T extends @Nullable Object, E extends Throwable> {
+        T run() throws E;
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T aside(Work<T, E> work) throws E {
+        LocalSuspension.Suspended suspended = locals.suspend();
+        boolean succeeded = false;
+        try {
+            T result = work.run();
+            succeeded = true;
+            return result;
+        } finally {
+            suspended.end(succeeded);
+        }
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T begin(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        BranchScope scope = initiator.begin(options);
+        T result;
+        BranchScope.Binding binding = scope.bind();
+        try {
+            result = callback.execute(GlobalTransactionContext.current().orElse(null));
+        } catch (Throwable thrown) {
+            // With the scope unbound, as nothing that we do now may join it.
+            binding.close();
+            if (options.abortsOn(thrown)) {
+                BoundEntities.forget();
+                initiator.abandon(scope, thrown);
+            } else {
+                completeAfter(thrown, scope);
+            }
+            OwnRows.explain(scope, thrown);
+            throw thrown;
+        }
+        binding.close();
+        complete(scope);
+        return result;
+    }
+
+    /** The failure does not abort by itself, but may be why the work is not complete. */
+    private void completeAfter(Throwable thrown, BranchScope scope) {
+        try {
+            complete(scope);
+        } catch (GlobalTransactionException notCommitted) {
+            notCommitted.addSuppressed(thrown);
+            throw notCommitted;
+        }
+    }
+
+    private void complete(BranchScope scope) {
+        try {
+            initiator.complete(scope);
+        } catch (RuntimeException | Error notCommitted) {
+            BoundEntities.forget();
+            throw notCommitted;
+        }
+    }
+
+    private static <T extends @Nullable Object, E extends Throwable> T join(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        try {
+            return callback.execute(GlobalTransactionContext.current().orElse(null));
+        } catch (Throwable thrown) {
+            if (options.abortsOn(thrown)) {
+                BranchScope.current().ifPresent(scope -> scope.book()
+                        .setRollbackOnly(
+                                "requested",
+                                "joined work failed: " + thrown.getClass().getName()));
+            }
+            throw thrown;
+        }
+    }
+
+    private static <T extends @Nullable Object, E extends Throwable> T without(GlobalTransactionCallback<T, E> callback)
+            throws E {
+        BranchScope.Binding binding = BranchScope.bindNone();
+        try {
+            return callback.execute(null);
+        } finally {
+            binding.close();
+        }
+    }
+}

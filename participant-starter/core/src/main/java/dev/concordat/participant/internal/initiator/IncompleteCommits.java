@@ -1,0 +1,69 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports transactions that returned to their caller before every participant had confirmed the commit. The caller's next read
+ * may miss such a commit. Logs at most one warning per participant in 10 seconds. Thread-safe.
+ */
+public final class IncompleteCommits {
+
+    private static final Logger LOG = LoggerFactory.getLogger(IncompleteCommits.class);
+    private static final long INTERVAL_NANOS = Duration.ofSeconds(10).toNanos();
+
+    private final LongSupplier nanoTime;
+    private final List<Consumer<String>> listeners = new CopyOnWriteArrayList<>();
+    private final Map<String, Long> lastWarnings = new HashMap<>();
+
+    /** Creates a reporter without listeners. */
+    public IncompleteCommits() {
+        this(System::nanoTime);
+    }
+
+    IncompleteCommits(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Adds a listener, which receives the name of each late participant of each such transaction. */
+    public void addListener(Consumer<String> listener) {
+        listeners.add(listener);
+    }
+
+    /** @param waited the configured wait; zero means that the application chose not to wait, which needs no warning */
+    void report(TransactionId transaction, Collection<String> participants, Duration waited) {
+        List<String> due = waited.isZero() ? List.of() : dueForWarning(participants);
+        for (String participant : due) {
+            LOG.warn(
+                    "A global transaction is committed, but its method returned before a participant confirmed the commit."
+                            + " Until it does, its database shows the old data. Check the participant's health and log, or"
+                            + " raise concordat.await-completion, participant={}, transaction={}, waited={}",
+                    participant,
+                    transaction,
+                    waited);
+        }
+        listeners.forEach(participants::forEach);
+    }
+
+    private synchronized List<String> dueForWarning(Collection<String> participants) {
+        long now = nanoTime.getAsLong();
+        lastWarnings.values().removeIf(last -> now - last >= INTERVAL_NANOS);
+        List<String> due = new ArrayList<>();
+        for (String participant : participants) {
+            if (lastWarnings.putIfAbsent(participant, now) == null) {
+                due.add(participant);
+            }
+        }
+        return due;
+    }
+}

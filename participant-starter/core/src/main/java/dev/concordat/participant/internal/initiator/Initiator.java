@@ -1,0 +1,247 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.AwaitHeader;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Begins a global transaction, and ends it by one request with the carried list. Thread-safe. */
+final class Initiator {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Initiator.class);
+
+    private static final int MAX_REASON = 500;
+    private static final CommitReply NO_REPLY = new CommitReply.Unknown("the request failed with an exception");
+
+    /** How long after the deadline an abort is still resent: a branch counts its timeout from its own prepare. */
+    private static final Duration RESEND_MARGIN = Duration.ofMinutes(1);
+
+    private final CoordinatorClient coordinators;
+    private final AbortRetries retries;
+    private final IncompleteCommits incomplete;
+    private final Supplier<OwnBranches> ownBranches;
+    private final InitiatorSettings settings;
+    private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
+
+    Initiator(CoordinatorClient coordinators, InitiatorSettings settings) {
+        this(coordinators, settings, new IncompleteCommits(), () -> OwnBranches.NONE);
+    }
+
+    Initiator(
+            CoordinatorClient coordinators,
+            InitiatorSettings settings,
+            IncompleteCommits incomplete,
+            Supplier<OwnBranches> ownBranches) {
+        this.ownBranches = ownBranches;
+        this.coordinators = coordinators;
+        this.retries = new AbortRetries(coordinators);
+        this.incomplete = incomplete;
+        this.settings = settings;
+    }
+
+    /** Sends nothing. */
+    BranchScope begin(GlobalTransactionOptions options) {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            throw new IllegalTransactionStateException(
+                    "A global transaction cannot begin inside a local one, because it would not include"
+                            + " the local transaction's work. Begin it outside, put both annotations on the same"
+                            + " method, end the local transaction first, or use propagation = REQUIRES_NEW, which"
+                            + " suspends the local transaction and commits independently of it");
+        }
+        Duration timeout = options.timeout() == null ? settings.timeout() : options.timeout();
+        BranchRegistry book = BranchRegistry.ofInitiator(settings.participant(), options.tolerateLostCalls());
+        TransactionId id = ids.next();
+        LOG.debug("Global transaction begun, transaction={}, name={}", id, options.name());
+        PrepareMode prepare =
+                switch (options.prepare()) {
+                    case DEFAULT -> settings.prepare();
+                    case ON_RETURN -> PrepareMode.ON_RETURN;
+                    case ON_REQUEST -> PrepareMode.ON_REQUEST;
+                };
+        return new BranchScope(id, book, timeout, System::nanoTime, prepare);
+    }
+
+    /** Returns only if everything is committed, or there was nothing to commit. */
+    void complete(BranchScope scope) {
+        scope.awaitTasks();
+        if (scope.timeLeft().isZero()) {
+            scope.book().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
+        }
+        if (scope.book().rollbackOnly().isEmpty()) {
+            // Nobody has to ask for what is here.
+            scope.voteStays().forEach(voted -> scope.book().heldVoted(voted.branch(), voted.vote(), voted.detail()));
+        }
+        Conclusion conclusion = scope.book().conclusion();
+        scope.endStays(conclusion instanceof Conclusion.Abort ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
+        carryOut(scope, CompletionPlan.of(conclusion));
+    }
+
+    /** The work failed; never throws, as the failure of the work is what the caller must see. */
+    void abandon(BranchScope scope, Throwable cause) {
+        scope.book()
+                .setRollbackOnly(
+                        AbortReason.REQUESTED.wireName(),
+                        "the initiator's work failed: " + cause.getClass().getName());
+        scope.endStays(HeldEnlistment.End.ABORTED);
+        if (CompletionPlan.of(scope.book().conclusion()) instanceof CompletionPlan.Step.Abort abort) {
+            try {
+                if (abort(scope, abort) instanceof CompletionPlan.Step.Unknown unknown) {
+                    throw new UnknownOutcomeException(scope.transaction(), unknown.detail(), null);
+                }
+            } catch (RuntimeException e) {
+                cause.addSuppressed(e);
+            }
+        }
+    }
+
+    private void carryOut(BranchScope scope, CompletionPlan.Step first) {
+        TransactionId id = scope.transaction();
+        CompletionPlan.Step step = first;
+        while (true) {
+            if (step instanceof CompletionPlan.Step.Commit commit) {
+                step = CompletionPlan.afterCommit(commit.branches(), commit(scope, commit.branches()));
+            } else if (step instanceof CompletionPlan.Step.Abort abort) {
+                step = abort(scope, abort);
+            } else if (step instanceof CompletionPlan.Step.CleanUp cleanUp) {
+                abort(scope, new CompletionPlan.Step.Abort(cleanUp.abort()));
+                return;
+            } else if (step instanceof CompletionPlan.Step.Aborted aborted) {
+                throw new GlobalTransactionAbortedException(id, aborted.reason(), aborted.detail(), null);
+            } else if (step instanceof CompletionPlan.Step.Unknown unknown) {
+                throw new UnknownOutcomeException(id, unknown.detail(), null);
+            } else if (step instanceof CompletionPlan.Step.Completed) {
+                return;
+            } else {
+                // Never told as a success: whoever adds a step says here what it means.
+                throw new IllegalStateException("no such step: " + step);
+            }
+        }
+    }
+
+    /**
+     * Requests the commit. If its outcome stays unknown, an abort follows in the background. The abort has no effect if the commit
+     * was decided, and otherwise releases the locks. The commit is not resent, because the caller may repeat the work meanwhile.
+     */
+    private CommitReply commit(BranchScope scope, List<BranchRequest> branches) {
+        List<BranchKey> own = own(scope.transaction(), branches);
+        OwnBranches.Commit ownCommit = own.isEmpty() ? null : ownBranches.get().beforeCommit(own);
+        boolean alone = ownCommit != null
+                && branches.stream()
+                                .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
+                                .count()
+                        == own.size();
+        long begin = System.nanoTime();
+        CommitReply reply = NO_REPLY;
+        try {
+            reply = coordinators.commit(
+                    scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !alone);
+        } finally {
+            if (reply instanceof CommitReply.Unknown) {
+                abortLater(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
+            }
+        }
+        if (reply instanceof CommitReply.Committed committed && !committed.carriedOut()) {
+            // The last part of the request may have been a wait for the branches already.
+            long end = System.nanoTime()
+                    + settings.awaitCompletion().toNanos()
+                    - Math.min(System.nanoTime() - begin, AwaitHeader.LONGEST.toNanos());
+            awaitCompletion(scope.transaction(), branches, ownCommit, alone, end);
+        }
+        return reply;
+    }
+
+    /** Returns the prepared branches of this service; none if the caller does not wait for the databases anyway. */
+    private List<BranchKey> own(TransactionId id, List<BranchRequest> branches) {
+        return settings.awaitCompletion().isZero()
+                ? List.of()
+                : branches.stream()
+                        .filter(branch -> branch.participant()
+                                        .equals(settings.participant().value())
+                                && Vote.PREPARED.wireName().equals(branch.vote()))
+                        .map(branch -> new BranchKey(id, new BranchId(branch.branch())))
+                        .toList();
+    }
+
+    /**
+     * Commits this service's branches and waits for the others.
+     *
+     * @param alone whether no other service has a branch to commit
+     */
+    private void awaitCompletion(
+            TransactionId id, List<BranchRequest> branches, OwnBranches.@Nullable Commit own, boolean alone, long end) {
+        try {
+            if (own != null && own.run(Duration.ofNanos(end - System.nanoTime())) && alone) {
+                return;
+            }
+            Duration left = Duration.ofNanos(end - System.nanoTime());
+            incomplete.report(id, coordinators.awaitCompletion(id, branches, left), settings.awaitCompletion());
+        } catch (RuntimeException e) {
+            // It is committed, and must not look as if it had failed.
+            LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);
+        }
+    }
+
+    private CompletionPlan.Step abort(BranchScope scope, CompletionPlan.Step.Abort step) {
+        Conclusion.Abort abort = step.abort();
+        String reason = brief(abort.cause().reason() + ": " + abort.cause().detail());
+        CommitReply reply = NO_REPLY;
+        try {
+            reply = coordinators.abort(scope.transaction(), reason, abort.branches(), settings.abortBudget());
+        } finally {
+            if (!AbortRetries.isDecision(reply)) {
+                abortLater(scope, reason, abort.branches(), reply);
+            }
+        }
+        return CompletionPlan.afterAbort(abort, reply);
+    }
+
+    private void abortLater(BranchScope scope, String reason, List<BranchRequest> branches, CommitReply reply) {
+        TransactionId id = scope.transaction();
+        if (retries.add(id, reason, branches, scope.timeLeft().plus(RESEND_MARGIN))) {
+            LOG.warn(
+                    "No coordinator confirmed a decision. Sending an abort in the background, which takes effect unless the"
+                            + " transaction is already committed, transaction={}, reply={}",
+                    id,
+                    reply);
+        } else {
+            LOG.warn(
+                    "No coordinator confirmed a decision, and the retry queue is full or closed. Undecided branches keep"
+                            + " their locks until they time out, transaction={}, reply={}",
+                    id,
+                    reply);
+        }
+    }
+
+    /** Makes a last attempt to deliver the queued aborts. */
+    void close() {
+        retries.close(settings.abortBudget());
+    }
+
+    /** One line within the bounds of the contract's texts. */
+    private static String brief(String text) {
+        String line = text.replaceAll("[^\\x20-\\x7e]", "?");
+        return line.length() <= MAX_REASON ? line : line.substring(0, MAX_REASON);
+    }
+}

@@ -1,0 +1,84 @@
+package dev.concordat.participant.internal.initiator;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Supplier;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.transaction.IllegalTransactionStateException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Suspends the local transaction of a thread, whether or not it is a branch of a global one. Thread-safe. */
+final class LocalSuspension {
+
+    private final Supplier<List<PlatformTransactionManager>> managers;
+
+    LocalSuspension(Supplier<List<PlatformTransactionManager>> managers) {
+        this.managers = managers;
+    }
+
+    /**
+     * Suspends what is open on this thread until the result is ended.
+     *
+     * @throws IllegalTransactionStateException if something stays open that nobody can suspend
+     */
+    Suspended suspend() {
+        if (!TransactionSynchronizationManager.isActualTransactionActive()) {
+            return new Suspended(List.of());
+        }
+        Suspended suspended = new Suspended(
+                managers.get().stream().filter(LocalSuspension::canSuspend).toList());
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            suspended.end(false);
+            throw new IllegalTransactionStateException("Cannot suspend the open local transaction, because no"
+                    + " PlatformTransactionManager bean manages it, and further writes"
+                    + " would belong to it. Call this method outside of that local"
+                    + " transaction");
+        }
+        return suspended;
+    }
+
+    /** Spring Batch's resourceless manager cannot suspend, and the attempt would corrupt its state on this thread. */
+    private static boolean canSuspend(PlatformTransactionManager manager) {
+        return !AopUtils.getTargetClass(manager).getSimpleName().equals("ResourcelessTransactionManager");
+    }
+
+    /** To be ended on the same thread, once. */
+    static final class Suspended {
+
+        private record Held(PlatformTransactionManager manager, TransactionStatus status) {}
+
+        private final Deque<Held> held = new ArrayDeque<>();
+
+        private Suspended(List<PlatformTransactionManager> managers) {
+            DefaultTransactionDefinition none =
+                    new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_NOT_SUPPORTED);
+            try {
+                managers.forEach(manager -> held.push(new Held(manager, manager.getTransaction(none))));
+                if (TransactionSynchronizationManager.isActualTransactionActive()) {
+                    PlatformTransactionManager fallback = new ThreadStateSuspender();
+                    held.push(new Held(fallback, fallback.getTransaction(none)));
+                }
+            } catch (RuntimeException | Error e) {
+                end(false);
+                throw e;
+            }
+        }
+
+        /** Resumes. */
+        void end(boolean succeeded) {
+            while (!held.isEmpty()) {
+                Held last = held.pop();
+                if (succeeded) {
+                    last.manager().commit(last.status());
+                } else {
+                    last.manager().rollback(last.status());
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,330 @@
+package dev.concordat.participant.internal.jdbc;
+
+import dev.concordat.participant.BranchAnswer;
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.OrderRouting;
+import dev.concordat.protocol.CommitResult;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The databases that take part. An order for a branch goes to the one that its name ends with; one without such a name (of
+ * a service that had one database, or chosen by a caller) to the one that has it, by {@link OrderRouting}. Thread-safe.
+ */
+public final class Databases implements BranchResource {
+
+    private static final int VALIDATION_SECONDS = 5;
+    private static final String SEVERAL = "several";
+
+    private final ConnectionMetadataCache introductions;
+    private final List<ParticipatingDatabase> all = new CopyOnWriteArrayList<>();
+    private final Copies copies = new Copies(all);
+    private final Set<String> unseen = ConcurrentHashMap.newKeySet();
+    private volatile Runnable renewal = () -> {};
+
+    /** Where the local transaction of a connection is finished, or why nowhere. */
+    sealed interface Home {
+
+        /**
+         * There.
+         *
+         * @param tag what names of its branches end with; null if there is no other database
+         * @param reached what the server said of the connection
+         */
+        record At(ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata reached) implements Home {
+
+            /** Whether the connection reached a standby other than the server of phase two: it must prepare nothing. */
+            boolean isReplica() {
+                return reached.standby() && !database.isAt(reached.database());
+            }
+        }
+
+        /** Phase two of this service cannot finish it. */
+        record Nowhere(String reason) implements Home {}
+    }
+
+    /** None at first. */
+    public Databases(ConnectionMetadataCache introductions) {
+        this.introductions = introductions;
+    }
+
+    /** What tells where a connection leads. */
+    public ConnectionMetadataCache introductions() {
+        return introductions;
+    }
+
+    /** {@code renewal} is called when a connection is met that nobody may finish for: logins may have changed since. */
+    public void renewBy(Runnable renewal) {
+        this.renewal = renewal;
+    }
+
+    /** The database of this DataSource bean takes part as soon as the bean is made; until then it cannot be looked at. */
+    public void expect(String source) {
+        unseen.add(source);
+    }
+
+    /** The bean is made. */
+    public void isMade(String source) {
+        unseen.remove(source);
+    }
+
+    /** From now on this one takes part. */
+    public void add(ParticipatingDatabase database) {
+        all.add(database);
+    }
+
+    /** It is finished from elsewhere. */
+    public void remove(ParticipatingDatabase database) {
+        all.remove(database);
+    }
+
+    /** All that participate. A standby is left out until its promotion, unless it replaces a primary or there is no other. */
+    public List<ParticipatingDatabase> all() {
+        return copies.participating();
+    }
+
+    /** Whether the database is one of {@link #all}. */
+    public boolean participates(ParticipatingDatabase database) {
+        return copies.participates(database);
+    }
+
+    /** Whether the database is a standby whose primary participates. */
+    public boolean isReplica(ParticipatingDatabase database) {
+        return copies.isReplica(database);
+    }
+
+    /** Whether another primary seems to be a clone of this one. It may also be the same server, known from before a restart. */
+    public boolean hasClone(ParticipatingDatabase database) {
+        return database.introduction()
+                .filter(known -> copies.hasClone(known.database()))
+                .isPresent();
+    }
+
+    /** Where this connection has really got to, whatever the DataSource that it comes from. */
+    Home homeOf(Connection connection) throws SQLException {
+        ConnectionMetadata reached = introductions.of(connection);
+        ParticipatingDatabase home = finisherOf(reached);
+        if (home == null) {
+            home = followRestart(connection, reached);
+        }
+        if (home == null) {
+            // A database that was unreachable may be back, or another server may have taken its place.
+            all.forEach(ParticipatingDatabase::refresh);
+            home = finisherOf(reached);
+        }
+        if (home == null) {
+            renewal.run();
+            home = finisherOf(reached);
+        }
+        if (home == null) {
+            return new Home.Nowhere(whyNowhere(reached));
+        }
+        return new Home.At(home, severalTakePart() ? copies.tagOf(reached.database()) : null, reached);
+    }
+
+    /** A branch on a standby only reads, so it can belong to the primary. */
+    private @Nullable ParticipatingDatabase finisherOf(ConnectionMetadata reached) {
+        ParticipatingDatabase primary = null;
+        for (ParticipatingDatabase database : all) {
+            if (database.canFinishFor(reached)) {
+                if (database.isAt(reached.database())) {
+                    return database;
+                }
+                if (primary == null && reached.standby() && database.sharesOriginWith(reached.database())) {
+                    primary = database;
+                }
+            }
+        }
+        return primary;
+    }
+
+    /** After a restart or a failover, either this connection or those of phase two still refer to the former server. */
+    private @Nullable ParticipatingDatabase followRestart(Connection connection, ConnectionMetadata reached)
+            throws SQLException {
+        List<ParticipatingDatabase> others = all.stream()
+                .filter(database -> database.sharesOriginWith(reached.database()) && !database.isAt(reached.database()))
+                .sorted(Comparator.comparing(ParticipatingDatabase::isStandby))
+                .toList();
+        if (!others.isEmpty() && !connection.isValid(VALIDATION_SECONDS)) {
+            throw new SQLException(
+                    "The connection is broken: its database server has restarted or failed over", "08006");
+        }
+        for (ParticipatingDatabase database : others) {
+            if (finisherOf(reached) == null && !(database.refresh() && database.isAt(reached.database()))) {
+                database.reconnect();
+                database.refresh();
+            }
+        }
+        return finisherOf(reached);
+    }
+
+    private boolean severalTakePart() {
+        return all.size() > 1 && marks(all()).stream().distinct().count() > 1;
+    }
+
+    private static List<Object> marks(List<ParticipatingDatabase> databases) {
+        return databases.stream().map(Databases::mark).toList();
+    }
+
+    /** What is the same for all ways to one database. */
+    static Object mark(ParticipatingDatabase database) {
+        return database.introduction().<Object>map(ConnectionMetadata::database).orElse(database);
+    }
+
+    private String whyNowhere(ConnectionMetadata reached) {
+        String here = "the connection has reached the database '" + reached.name() + "' as the role '" + reached.role()
+                + "', ";
+        Optional<ParticipatingDatabase> sameDatabase = all.stream()
+                .filter(database -> !database.isStandby())
+                .filter(database -> database.isAt(reached.database())
+                        || (reached.standby() && database.sharesOriginWith(reached.database())))
+                .findFirst();
+        if (sameDatabase.isPresent()) {
+            return here + "but phase two, which connects there as "
+                    + sameDatabase
+                            .get()
+                            .introduction()
+                            .map(ConnectionMetadata::role)
+                            .orElse("")
+                    + ", may not finish what that role prepares. Use the same login and initial role"
+                    + " for both, or declare the DataSource with this login as a separate bean";
+        }
+        if (reached.standby()) {
+            return here + "on a standby whose primary this service does not reach; branches can begin there"
+                    + " after its promotion. Point the URL at the primary (targetServerType=primary), or,"
+                    + " if the DataSource only reads, list its bean in"
+                    + " concordat.participant.excluded-data-sources, which gives up atomicity for any"
+                    + " writes through it";
+        }
+        if (all.stream().anyMatch(database -> database.sharesOriginWith(reached.database()))) {
+            return here + "but phase two of this service reaches only a copy of it on another server (" + all
+                    + "); during a failover, try again. If it is a clone, make its DataSource a bean";
+        }
+        return here + "which phase two of this service does not reach (" + all
+                + "). Declare its DataSource as a bean, or as a target that an"
+                + " AbstractRoutingDataSource has at startup, or list the bean that connects there"
+                + " in concordat.participant.excluded-data-sources, which gives up atomicity for its"
+                + " writes";
+    }
+
+    /** Orders of databases that are known do not wait for those of others. */
+    @Override
+    public String lane(BranchKey key) {
+        List<ParticipatingDatabase> candidates = candidates(key);
+        return candidates.size() == 1 ? candidates.get(0).source() : SEVERAL;
+    }
+
+    private List<ParticipatingDatabase> candidates(BranchKey key) {
+        List<ParticipatingDatabase> named = named(key);
+        return named.isEmpty() ? all() : named;
+    }
+
+    private List<ParticipatingDatabase> named(BranchKey key) {
+        String tag = tagOf(key);
+        return tag == null ? List.of() : copies.tagged(tag);
+    }
+
+    private static @Nullable String tagOf(BranchKey key) {
+        String name = key.branch().value();
+        String last = name.substring(name.lastIndexOf('.') + 1);
+        return DatabaseIdentity.mayBeTag(last) ? last : null;
+    }
+
+    @Override
+    public BranchAnswer carryOut(Order order, BranchKey key) {
+        List<ParticipatingDatabase> candidates = candidates(key);
+        List<Object> before = marks(candidates);
+        BranchAnswer answer = carryOut(order, key, BranchSearch.onePerDatabase(candidates, key));
+        if (answer.result() != CommitResult.HAZARD) {
+            return answer;
+        }
+        // After a restart, two ways to one database look like clones until both have reconnected.
+        boolean regrouped = candidates.size() > 1 && !before.equals(marks(candidates));
+        return regrouped || copies.isAnyUnknown() || mayBeOnStandby(key)
+                ? new BranchAnswer(
+                        CommitResult.RETRY, "a database that may contain this branch is unreachable or a standby")
+                : answer;
+    }
+
+    /** An unknown tag may be that of a clone whose standby looks like a replica of the other clone. */
+    private boolean mayBeOnStandby(BranchKey key) {
+        return named(key).isEmpty()
+                && all.stream()
+                        .anyMatch(database -> database.isStandby() && (tagOf(key) != null || !isReplica(database)));
+    }
+
+    private BranchAnswer carryOut(Order order, BranchKey key, List<ParticipatingDatabase> candidates) {
+        boolean elsewhere = order != Order.ABORT && mayBeUnseen(key);
+        if (candidates.size() == 1 && !elsewhere) {
+            return candidates.get(0).resource().carryOut(order, key);
+        }
+        if (order != Order.ABORT) {
+            Optional<ParticipatingDatabase> prepared = candidates.stream()
+                    .filter(database -> database.resource().remembers(key))
+                    .findFirst();
+            if (prepared.isPresent()) {
+                return prepared.get().resource().carryOut(order, key);
+            }
+        }
+        return BranchSearch.carryOut(order, key, candidates, elsewhere);
+    }
+
+    /**
+     * Whether the branch may be in a database whose DataSource is not made yet. An abort is done without it: what is
+     * prepared there is asked about as soon as it is seen, and nobody remembers a commit.
+     */
+    private boolean mayBeUnseen(BranchKey key) {
+        return !unseen.isEmpty() && named(key).isEmpty();
+    }
+
+    @Override
+    public void disown(BranchKey key) {
+        all.forEach(database -> database.resource().disown(key));
+    }
+
+    @Override
+    public BranchAnswer withdraw(BranchKey key) {
+        List<ParticipatingDatabase> candidates = BranchSearch.onePerDatabase(candidates(key), key);
+        for (ParticipatingDatabase database : candidates) {
+            if (candidates.size() == 1 || database.resource().remembers(key)) {
+                return database.resource().withdraw(key);
+            }
+        }
+        throw new IllegalStateException("the database that prepared the branch is no longer known");
+    }
+
+    /** Of all databases that can be reached; what waits in another one is seen when that is back. */
+    @Override
+    public List<InDoubtBranch> inDoubt() {
+        List<InDoubtBranch> found = new ArrayList<>();
+        RuntimeException problem = null;
+        int heard = 0;
+        for (ParticipatingDatabase database : all()) {
+            try {
+                found.addAll(database.inDoubt());
+                database.isFound();
+                heard++;
+            } catch (RuntimeException e) {
+                problem = e;
+                BranchSearch.outOfReach(database, e);
+            }
+        }
+        if (problem != null && heard == 0) {
+            throw problem;
+        }
+        return found.stream()
+                .sorted(Comparator.comparing(InDoubtBranch::age).reversed())
+                .toList();
+    }
+}

@@ -1,0 +1,146 @@
+package dev.concordat.participant.internal.jdbc;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.BaseStatement;
+import org.postgresql.core.NativeQuery;
+import org.postgresql.core.Parser;
+import org.postgresql.core.TransactionState;
+import org.springframework.util.ClassUtils;
+
+/**
+ * What the driver has heard from the server about a session, without a question to it. Another driver than pgjdbc tells
+ * nothing, and everything is then unknown.
+ */
+final class DriverView {
+
+    /** What the server said last of the session's transaction. */
+    enum State {
+        IDLE,
+        OPEN,
+        FAILED,
+        UNKNOWN
+    }
+
+    private static final boolean PRESENT =
+            ClassUtils.isPresent("org.postgresql.core.BaseConnection", DriverView.class.getClassLoader());
+
+    private final @Nullable Driver driver;
+
+    private DriverView(@Nullable Driver driver) {
+        this.driver = driver;
+    }
+
+    static DriverView of(Connection connection) throws SQLException {
+        return new DriverView(PRESENT ? Driver.find(connection) : null);
+    }
+
+    /**
+     * Whether {@code connection} still uses this session. A driver wrapper may switch its physical connection, for example
+     * for read/write splitting. A closed connection counts as unchanged: its next use fails anyway.
+     */
+    boolean isSessionOf(Connection connection) {
+        try {
+            Driver now = driver == null ? null : Driver.find(connection);
+            return driver == null || (now != null && driver.is(now.connection));
+        } catch (SQLException closed) {
+            return true;
+        }
+    }
+
+    /** Whether the statement executes in this session; true if that cannot be determined. */
+    boolean isSessionOf(Statement statement) {
+        try {
+            return driver == null || driver.owns(statement);
+        } catch (SQLException closed) {
+            return true;
+        }
+    }
+
+    /** The physical connection, for cleaning up a session that a wrapper has left; null if closed or unknown. */
+    @Nullable
+    Connection physical() throws SQLException {
+        return driver == null || driver.connection.isClosed() ? null : driver.connection;
+    }
+
+    /** Rolls back this session directly, whichever session its wrapper uses now. */
+    void rollBack() throws SQLException {
+        Connection physical = physical();
+        if (physical != null && !physical.getAutoCommit()) {
+            physical.rollback();
+        }
+    }
+
+    State state() {
+        return driver == null ? State.UNKNOWN : driver.state();
+    }
+
+    /** A setting that the server reports by itself; null if it does not, as older ones may. */
+    @Nullable
+    String setting(String name) {
+        return driver == null ? null : driver.connection.getParameterStatus(name);
+    }
+
+    /** The role that the connection was opened by, whatever it has become since; null if unknown. */
+    @Nullable
+    String login() throws SQLException {
+        return driver == null ? null : driver.connection.getMetaData().getUserName();
+    }
+
+    /** The statements of a text, cut where the driver cuts them. */
+    static List<String> statements(String sql) {
+        return PRESENT ? Driver.statements(sql) : List.of(sql);
+    }
+
+    /** Apart, so that its classes are loaded only where they are. */
+    private record Driver(BaseConnection connection) {
+
+        static @Nullable Driver find(Connection connection) throws SQLException {
+            return connection.isWrapperFor(BaseConnection.class)
+                    ? new Driver(connection.unwrap(BaseConnection.class))
+                    : null;
+        }
+
+        /** Proxies of one physical connection may differ, but they share its query executor. */
+        @SuppressWarnings("ReferenceEquality")
+        boolean is(BaseConnection other) {
+            return other == connection
+                    || (other.getQueryExecutor() != null && other.getQueryExecutor() == connection.getQueryExecutor());
+        }
+
+        boolean owns(Statement statement) throws SQLException {
+            // Untyped, because a proxy may wrap the result of unwrap in another plain Statement.
+            Class<?> type = BaseStatement.class;
+            if (statement.isWrapperFor(type)
+                    && statement.unwrap(type) instanceof BaseStatement own
+                    && own.getConnection() instanceof BaseConnection its) {
+                return is(its);
+            }
+            return true;
+        }
+
+        State state() {
+            TransactionState state = connection.getTransactionState();
+            return switch (state) {
+                case IDLE -> State.IDLE;
+                case OPEN -> State.OPEN;
+                case FAILED -> State.FAILED;
+            };
+        }
+
+        static List<String> statements(String sql) {
+            try {
+                return Parser.parseJdbcSql(sql, true, false, true, false, false).stream()
+                        .map((NativeQuery query) -> query.nativeSql)
+                        .toList();
+            } catch (SQLException unreadable) {
+                // The server will say what is wrong with it.
+                return List.of(sql);
+            }
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package dev.concordat.participant.internal.jdbc;
+
+import dev.concordat.participant.BranchAnswer;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchAction;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.Vote;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+
+/** Carries out orders about what is prepared in one database, step by step as {@link PhaseTwoPlan} says. Thread-safe. */
+final class Settlement {
+
+    private final PreparedTransactions prepared;
+    private final FenceJournal journal;
+    private final ReachedServer server;
+    private final ReplicationBarrier barrier;
+    private final DeferredCallbacks callbacks;
+    private final HeldTransactions held;
+    private final BiConsumer<String, Boolean> freed;
+
+    /** {@code freed} is told which prepared transaction has ended, and whether it is committed. */
+    Settlement(
+            PreparedTransactions prepared,
+            FenceJournal journal,
+            ReachedServer server,
+            ReplicationBarrier barrier,
+            DeferredCallbacks callbacks,
+            HeldTransactions held,
+            BiConsumer<String, Boolean> freed) {
+        this.prepared = prepared;
+        this.journal = journal;
+        this.server = server;
+        this.barrier = barrier;
+        this.callbacks = callbacks;
+        this.held = held;
+        this.freed = freed;
+    }
+
+    /** Carries out one order about one branch. */
+    BranchAnswer of(Order order, BranchKey key, PhaseTwoPlan plan) {
+        long mark = server.mark();
+        try {
+            return follow(order, key, plan, mark);
+        } catch (DataAccessException e) {
+            if (SqlStates.READ_ONLY_TRANSACTION.equals(SqlStates.of(e)) && !server.isOnePrimarySince(mark)) {
+                return busy(order, ReachedServer.NOT_ONE_PRIMARY);
+            }
+            throw e;
+        }
+    }
+
+    private BranchAnswer follow(Order order, BranchKey key, PhaseTwoPlan plan, long mark) {
+        PhaseTwoPlan.Step step = plan.start();
+        PreparedTransactions.@Nullable Found seen = null;
+        boolean replicated = false;
+        while (true) {
+            if (step instanceof PhaseTwoPlan.Step.FindPrepared) {
+                seen = prepared.find(key).orElse(null);
+                step = seen != null && seen.isForeign()
+                        ? plan.foundForeign(seen.owner(), seen.self())
+                        : plan.found(seen == null ? null : seen.gid());
+            } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
+                step = plan.fenced(journal.find(key).orElse(null));
+            } else if (step instanceof PhaseTwoPlan.Step.Perform act) {
+                Performed performed = perform(act.move(), key, act.gid(), seen == null ? null : seen.role());
+                replicated = performed.replicated();
+                step = plan.performed(performed.effect());
+            } else if (step instanceof PhaseTwoPlan.Step.Answered answered) {
+                String doubt = doubtAbout(answered.answer(), replicated, mark);
+                return doubt == null ? ended(key, answered.answer()) : busy(order, doubt);
+            } else if (step instanceof PhaseTwoPlan.Step.Busy busy) {
+                return busy(order, busy.why());
+            } else {
+                throw new IllegalStateException("no such step: " + step);
+            }
+        }
+    }
+
+    /**
+     * Why the answer must not be given yet; null if it may. A yes vote and {@code done} must survive a failover. Our own write
+     * has waited for the synchronous standbys; evidence that another session wrote may not have.
+     */
+    private @Nullable String doubtAbout(BranchAction.Answer answer, boolean replicated, long mark) {
+        boolean promises = answer.result() == Vote.PREPARED
+                || answer.result() == CommitResult.DONE
+                || answer.result() == AbortResult.DONE;
+        if (replicated && (promises || answer.result() == Vote.REFUSED)) {
+            return null;
+        }
+        if (promises && server.isOnePrimarySince(mark) && !barrier.await()) {
+            return "the synchronous standby has not confirmed this branch yet";
+        }
+        return server.isOnePrimarySince(mark) ? null : ReachedServer.NOT_ONE_PRIMARY;
+    }
+
+    private BranchAnswer ended(BranchKey key, BranchAction.Answer answer) {
+        if (answer.result() == CommitResult.DONE) {
+            isOver(key, true);
+        } else if (answer.result() == AbortResult.DONE) {
+            isOver(key, false);
+        }
+        return new BranchAnswer(answer.result(), answer.detail());
+    }
+
+    private void isOver(BranchKey key, boolean committed) {
+        callbacks.fire(key, committed);
+        held.fire(key, committed);
+    }
+
+    /** Whether callbacks wait here for the outcome of this branch. */
+    boolean isWaitedFor(BranchKey key) {
+        return callbacks.waitFor(key) || held.isWaitedFor(key);
+    }
+
+    /**
+     * Has the callbacks run that wait here for branches which another instance was told to end. Only a fence row proves that
+     * one is over: where there is none, it may be about to be prepared, or to leave its tombstone.
+     *
+     * @return those that are over
+     */
+    Set<BranchKey> hear(Collection<BranchKey> awaited) {
+        Map<BranchKey, FenceKind> over = journal.findAll(awaited);
+        over.forEach((key, kind) -> isOver(key, kind == FenceKind.WORK));
+        return over.keySet();
+    }
+
+    /** {@code replicated}: the move was a write of ours that waited for the synchronous standbys, if there are any. */
+    private record Performed(PhaseTwoPlan.Effect effect, boolean replicated) {}
+
+    private Performed perform(BranchAction move, BranchKey key, String gid, @Nullable String role) {
+        try {
+            if (move instanceof BranchAction.LeaveTombstone) {
+                boolean left = journal.leaveTombstone(key);
+                return new Performed(left ? PhaseTwoPlan.Effect.DONE : PhaseTwoPlan.Effect.OVERTAKEN, left);
+            }
+            boolean replicated = false;
+            if (move instanceof BranchAction.CommitPrepared) {
+                replicated = prepared.commit(gid, role);
+            } else if (move instanceof BranchAction.RollBackPrepared) {
+                prepared.rollBack(gid, role);
+            } else {
+                throw new IllegalArgumentException("not to be performed: " + move);
+            }
+            freed.accept(gid, move instanceof BranchAction.CommitPrepared);
+            return new Performed(PhaseTwoPlan.Effect.DONE, replicated);
+        } catch (DataAccessException e) {
+            return switch (SqlStates.of(e)) {
+                // Not ours to end: whose it is, the next look tells.
+                case SqlStates.UNDEFINED_OBJECT, SqlStates.INSUFFICIENT_PRIVILEGE ->
+                    new Performed(PhaseTwoPlan.Effect.OVERTAKEN, false);
+                case SqlStates.NOT_IN_PREREQUISITE_STATE -> new Performed(PhaseTwoPlan.Effect.BUSY, false);
+                default -> throw e;
+            };
+        }
+    }
+
+    private static BranchAnswer busy(Order order, String why) {
+        return switch (order) {
+            case PREPARE -> throw new IllegalStateException(why + "; retry later");
+            case COMMIT -> new BranchAnswer(CommitResult.RETRY, why);
+            case ABORT -> new BranchAnswer(AbortResult.RETRY, why);
+        };
+    }
+}

@@ -1,0 +1,92 @@
+package dev.concordat.participant.internal.jdbc;
+
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The few things about a text of SQL that the server tells only when it is too late. What a statement writes is not among
+ * them: that the server says.
+ *
+ * @param endsTransaction the command of it that begins or ends a transaction; null if there is none
+ * @param mentionsNotify whether NOTIFY or LISTEN occur at all, be it as the name of a column
+ * @param mentionsLockTimeout whether the application may set the longest wait for a lock itself
+ * @param goesBack whether it may go back to a savepoint
+ * @param setsSession whether it may set something that outlives the transaction
+ * @param seemsToRead whether it most likely writes nothing and locks no row: a function that it calls may
+ */
+record SqlTraits(
+        @Nullable String endsTransaction,
+        boolean mentionsNotify,
+        boolean mentionsLockTimeout,
+        boolean goesBack,
+        boolean setsSession,
+        boolean seemsToRead) {
+
+    private static final SqlTraits PLAIN = new SqlTraits(null, false, false, false, false, false);
+    private static final SqlTraits PLAIN_QUERY = new SqlTraits(null, false, false, false, false, true);
+
+    private static final Pattern QUERY =
+            Pattern.compile("\\s*(?:select|with|values|table)\\b", Pattern.CASE_INSENSITIVE);
+    private static final Pattern WRITES =
+            Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b", Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern SUSPICIOUS = Pattern.compile(
+            "\\b(?:commit|rollback|abort|end|begin|start|prepare|set|reset|discard)\\b|notify|listen|lock_timeout",
+            Pattern.CASE_INSENSITIVE);
+    private static final Pattern NOTIFY = Pattern.compile("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b");
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?:\\s|--[^\\n]*(?:\\n|$)|/\\*.*?\\*/)*"
+                    + "(commit|abort|end|begin|start\\s+transaction|prepare\\s+transaction"
+                    + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b",
+            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    private static final Pattern GOES_BACK = Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
+    private static final Pattern SETS_SESSION =
+            Pattern.compile("(^|;)\\s*(set\\s+(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)");
+
+    private static final Pattern READ_WRITE =
+            Pattern.compile("\\bread\\s+write\\b|transaction_read_only", Pattern.CASE_INSENSITIVE);
+
+    /** Whether it may put an end to the read-only mode that it is to run in. */
+    static boolean mayEndReadOnly(String sql) {
+        return READ_WRITE.matcher(sql).find();
+    }
+
+    /** Whether it may make a read-only transaction writable, or end it and write in the next one. */
+    static boolean mayLeaveReadOnlyTransaction(String sql) {
+        return SUSPICIOUS.matcher(sql).find() && (mayEndReadOnly(sql) || command(sql) != null);
+    }
+
+    static SqlTraits read(String sql) {
+        boolean seemsToRead =
+                QUERY.matcher(sql).lookingAt() && !WRITES.matcher(sql).find();
+        if (!SUSPICIOUS.matcher(sql).find()) {
+            return seemsToRead ? PLAIN_QUERY : PLAIN;
+        }
+        String lower = sql.toLowerCase(Locale.ROOT);
+        return new SqlTraits(
+                command(sql),
+                NOTIFY.matcher(lower).find(),
+                lower.contains("lock_timeout"),
+                GOES_BACK.matcher(lower).find(),
+                SETS_SESSION.matcher(lower).find(),
+                seemsToRead);
+    }
+
+    /** The same of one that has turned out not to read only. */
+    SqlTraits writing() {
+        return new SqlTraits(endsTransaction, mentionsNotify, mentionsLockTimeout, goesBack, setsSession, false);
+    }
+
+    private static @Nullable String command(String sql) {
+        for (String statement : DriverView.statements(sql)) {
+            Matcher command = COMMAND.matcher(statement);
+            if (command.lookingAt()) {
+                return command.group(1).toUpperCase(Locale.ROOT);
+            }
+        }
+        return null;
+    }
+}

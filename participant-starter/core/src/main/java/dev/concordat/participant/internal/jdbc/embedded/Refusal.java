@@ -1,0 +1,84 @@
+package dev.concordat.participant.internal.jdbc.embedded;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionProxy;
+
+/** Refuses statements while the thread works for a global transaction. By proxies: this is for tests. Thread-safe. */
+final class Refusal {
+
+    private final String dataSource;
+
+    Refusal(String dataSource) {
+        this.dataSource = dataSource;
+    }
+
+    Connection around(Connection connection) {
+        return (Connection) proxy(new Class<?>[] {ConnectionProxy.class}, (self, method, arguments) -> {
+            if (method.getName().equals("getTargetConnection")) {
+                return connection;
+            }
+            Object result = call(self, connection, method, arguments);
+            return result instanceof Statement statement
+                    ? around((Connection) self, statement, method.getReturnType())
+                    : result;
+        });
+    }
+
+    /** Refused is what it does, not that it is made: that may have been before the transaction began. */
+    private Object around(Connection owner, Statement statement, Class<?> type) {
+        return proxy(new Class<?>[] {type}, (self, method, arguments) -> {
+            if (method.getName().equals("getConnection")) {
+                return owner;
+            }
+            if (method.getName().startsWith("execute") || method.getName().equals("addBatch")) {
+                check(method.getName().equals("executeQuery"));
+            }
+            return call(self, statement, method, arguments);
+        });
+    }
+
+    private static Object proxy(Class<?>[] types, InvocationHandler handler) {
+        return Proxy.newProxyInstance(Refusal.class.getClassLoader(), types, handler);
+    }
+
+    /** A proxy is equal to itself alone. */
+    @SuppressWarnings("ReferenceEquality")
+    private static @Nullable Object call(Object self, Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        if (method.getName().equals("equals") && arguments != null && arguments.length == 1) {
+            return self == arguments[0];
+        }
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
+    }
+
+    /** Dooms the transaction too, as the application may swallow what is thrown here. */
+    private void check(boolean isQuery) {
+        BranchScope.current().ifPresent(scope -> {
+            if (scope.isReadOnly()) {
+                if (isQuery) {
+                    return;
+                }
+                throw scope.rejectWrite("a statement tried to write to an embedded database", null);
+            }
+            String reason = "the DataSource '" + dataSource
+                    + "' is an embedded in-memory database, which cannot participate in global"
+                    + " transactions and would keep its writes after an abort. Use PostgreSQL"
+                    + " wherever global transactions run, including tests, or give up atomicity"
+                    + " for it with concordat.participant.excluded-data-sources=" + dataSource;
+            scope.book().setRollbackOnly("branch-refused", reason);
+            throw new BranchRefusedException(scope.transaction(), reason, null);
+        });
+    }
+}

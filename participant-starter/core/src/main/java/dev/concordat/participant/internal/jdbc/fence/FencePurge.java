@@ -1,0 +1,140 @@
+package dev.concordat.participant.internal.jdbc.fence;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PurgeRule;
+import dev.concordat.participant.internal.jdbc.fence.AgedRows.Position;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.OutcomesResponse;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Purges the fence table of one database, one batch at a time, as {@link PurgeRule} allows. It scans the rows past the
+ * retention from the oldest on and then starts over, so rows that must be kept do not block later ones. Any number of
+ * instances may purge the same table. Not thread-safe.
+ */
+public final class FencePurge {
+
+    private static final Logger LOG = LoggerFactory.getLogger(FencePurge.class);
+
+    private static final int BATCH = 500;
+
+    /** The coordinators' default {@code max-lifetime}, and so the longest timeout of a transaction by default. */
+    private static final Duration LATE_WORK = Duration.ofHours(1);
+
+    private static final Duration BETWEEN_BATCHES = Duration.ofMillis(100);
+    private static final Duration AFTER_KEPT_BATCH = Duration.ofSeconds(1);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+
+    private final AgedRows table;
+    private final PurgeRule rule;
+    private final Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators;
+    private final String source;
+    private Position position = Position.START;
+    private boolean mayDelete;
+    private boolean reportedKept;
+    private @Nullable String reportedProblem;
+
+    /**
+     * Creates the purge without touching the database.
+     *
+     * @param source name of the DataSource bean, for the log
+     * @param phaseTwo connections in auto-commit mode that are never bound to a branch
+     * @param coordinators sends inquiries; returns empty if there is no usable response
+     */
+    public FencePurge(
+            String source,
+            DataSource phaseTwo,
+            Gid.Owner owner,
+            Duration retention,
+            Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators) {
+        this.source = source;
+        this.table = new AgedRows(phaseTwo, owner, retention);
+        this.rule = new PurgeRule(owner, retention, LATE_WORK);
+        this.coordinators = coordinators;
+    }
+
+    /** The pause between two scans: shorter for a short retention. */
+    public Duration interval() {
+        return Collections.min(List.of(LONGEST_PAUSE, Collections.max(List.of(AFTER_KEPT_BATCH, rule.retention()))));
+    }
+
+    /** Processes one batch and returns how long to wait before the next. A lasting problem is logged once. */
+    public Duration step() {
+        try {
+            return mayDelete || checkPrivilege() ? purgeBatch() : interval();
+        } catch (RuntimeException e) {
+            mayDelete = false;
+            return postpone(e.toString());
+        }
+    }
+
+    private boolean checkPrivilege() {
+        Optional<String> grant = table.missingGrant();
+        grant.ifPresent(sql -> postpone("this role may not delete rows, so the table grows without limit. Run " + sql
+                + ", or set concordat.participant.fence-retention=off"));
+        mayDelete = grant.isEmpty();
+        return mayDelete;
+    }
+
+    private Duration purgeBatch() {
+        List<AgedRows.Entry> entries = table.after(position, BATCH);
+        List<PurgeRule.Row> rows = entries.stream()
+                .map(AgedRows.Entry::row)
+                .filter(Objects::nonNull)
+                .toList();
+        List<Inquiry> inquiries = rule.inquiries(rows);
+        List<BranchKey> purgeable = List.of();
+        if (!inquiries.isEmpty()) {
+            Optional<OutcomesResponse> response = coordinators.apply(inquiries);
+            if (response.isEmpty()) {
+                return postpone("no coordinator responded");
+            }
+            purgeable = rule.purgeable(rows, response.get().outcomes());
+            delete(purgeable);
+            reportKept(inquiries.size() - purgeable.size());
+        }
+        reportedProblem = null;
+        if (entries.size() < BATCH) {
+            position = Position.START;
+            return interval();
+        }
+        position = entries.get(BATCH - 1).position();
+        return purgeable.isEmpty() ? AFTER_KEPT_BATCH : BETWEEN_BATCHES;
+    }
+
+    private void delete(List<BranchKey> keys) {
+        if (!keys.isEmpty()) {
+            int deleted = table.delete(keys);
+            LOG.debug("Purged fence rows, dataSource={}, rows={}", source, deleted);
+        }
+    }
+
+    private void reportKept(int rows) {
+        if (rows > 0 && !reportedKept) {
+            reportedKept = true;
+            LOG.info(
+                    "Fence rows past the retention are kept until the coordinators report their transactions as"
+                            + " forgotten, which older coordinators never do, dataSource={}, rows={}",
+                    source,
+                    rows);
+        }
+    }
+
+    private Duration postpone(String problem) {
+        if (!problem.equals(reportedProblem)) {
+            reportedProblem = problem;
+            LOG.warn("Could not purge the fence table and will retry, dataSource={}, problem={}", source, problem);
+        }
+        return interval();
+    }
+}

@@ -1,0 +1,231 @@
+package dev.concordat.participant.internal.recovery;
+
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.LeaseReply;
+import dev.concordat.participant.internal.client.LeaseReply.Kind;
+import dev.concordat.protocol.LeaseRequest;
+import dev.concordat.protocol.ParticipantName;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Registers this instance with the coordinators and renews its lease. Coordinators that do not support polling get the older form,
+ * with a callback URL only. A problem is logged when it appears, not at each renewal. Thread-safe.
+ */
+public final class Lease {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
+
+    /**
+     * For each name. As long a branch may have to wait that is about to begin: coordinators that have just been restored are slow
+     * at first, and what begins before they have answered is left to nobody.
+     */
+    private static final Duration BUDGET = Duration.ofSeconds(2);
+
+    static final Duration JUST_NOW = Duration.ofMillis(100);
+
+    private static final String NO_WAY =
+            "the coordinators do not support polling (feature level 5), and this application has no web server for callbacks. Its branches are finished by inquiry, seconds late. Upgrade all coordinators";
+
+    private final CoordinatorClient coordinators;
+    private final CoordinatorContact contact;
+    private final String cluster;
+    private final ParticipantName participant;
+    private final List<String> names;
+    private final Terms terms;
+    private final LongSupplier nanos;
+    /** Not a monitor, in which virtual threads keep their carriers until Java 24: many may come while nobody answers. */
+    private final ReentrantLock renewing = new ReentrantLock();
+
+    private boolean left;
+    private boolean registered;
+    private boolean attempted;
+    private long last;
+    private volatile Status status = new Status(Kind.UNREACHABLE, null, null);
+
+    /** What this instance registers with; it changes while the application starts. */
+    public interface Terms {
+
+        /** Returns the request; null if there is nothing to register. */
+        @Nullable
+        LeaseRequest request();
+
+        /** Whether a request without a URL may still get one, because the web server has not started. */
+        default boolean mayGetUrl() {
+            return false;
+        }
+    }
+
+    /**
+     * The result of the last renewal.
+     *
+     * @param url that was sent
+     * @param problem null if the instance is registered, or has not tried yet
+     */
+    public record Status(
+            Kind kind, @Nullable String url, @Nullable String problem) {
+
+        /** Whether the coordinators deliver to this instance. */
+        public boolean isRegistered() {
+            return kind == Kind.POLLING || kind == Kind.CALLBACKS;
+        }
+    }
+
+    /**
+     * Creates the lease of one instance, under one name or more.
+     *
+     * @param contact receives the result of each renewal
+     * @param cluster whose decisions this participant takes
+     */
+    public Lease(
+            CoordinatorClient coordinators,
+            CoordinatorContact contact,
+            String cluster,
+            ParticipantName participant,
+            List<String> names,
+            Terms terms) {
+        this(coordinators, contact, cluster, participant, names, terms, System::nanoTime);
+    }
+
+    /** {@code nanos} is a monotonic clock. */
+    Lease(
+            CoordinatorClient coordinators,
+            CoordinatorContact contact,
+            String cluster,
+            ParticipantName participant,
+            List<String> names,
+            Terms terms,
+            LongSupplier nanos) {
+        this.coordinators = coordinators;
+        this.contact = contact;
+        this.cluster = cluster;
+        this.participant = participant;
+        this.names = List.copyOf(names);
+        this.terms = terms;
+        this.nanos = nanos;
+        this.last = nanos.getAsLong();
+    }
+
+    public Status status() {
+        return status;
+    }
+
+    /** Registers, or renews. */
+    public void renew() {
+        renewing.lock();
+        try {
+            if (!left) {
+                register();
+            }
+        } finally {
+            renewing.unlock();
+        }
+    }
+
+    /** Renews now, unless that was just done, or a renewal in progress takes longer than a branch may wait. */
+    public void look() {
+        try {
+            if (!renewing.tryLock(BUDGET.toMillis(), TimeUnit.MILLISECONDS)) {
+                return;
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        }
+        try {
+            if (!left && (!attempted || nanos.getAsLong() - last > JUST_NOW.toNanos())) {
+                register();
+            }
+        } finally {
+            renewing.unlock();
+        }
+    }
+
+    private void register() {
+        LeaseRequest request = terms.request();
+        if (request == null) {
+            contact.answered(Duration.ZERO);
+            return;
+        }
+        LeaseReply reply = send(request);
+        String url = request.url();
+        if (reply.kind() == Kind.UNSUPPORTED
+                && url != null
+                && (request.channel() != null || request.databases() != null)) {
+            reply = send(new LeaseRequest(url, request.ttl()));
+        }
+        attempted = true;
+        last = nanos.getAsLong();
+        if (reply.kind() == Kind.UNSUPPORTED && url == null) {
+            // The coordinators are there and answer inquiries, so branches may begin.
+            contact.answered(Duration.ZERO);
+            update(new Status(
+                    terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED, null, terms.mayGetUrl() ? null : NO_WAY));
+            return;
+        }
+        if (reply.problem() == null) {
+            contact.answered(reply.closedFor());
+        } else if (reply.kind() == Kind.CONFLICT) {
+            contact.rejected(reply.problem());
+            // Under its earlier lease it would go on receiving orders for branches that it cannot find.
+            deregister();
+        } else {
+            contact.silent();
+        }
+        update(new Status(reply.kind(), url, reply.problem()));
+    }
+
+    /** Returns the first failure, or else the reply for the last name. */
+    private LeaseReply send(LeaseRequest request) {
+        LeaseReply reply = coordinators.renew(cluster, participant, names.get(0), request, BUDGET);
+        for (int i = 1; i < names.size() && reply.problem() == null; i++) {
+            reply = coordinators.renew(cluster, participant, names.get(i), request, BUDGET);
+        }
+        return reply;
+    }
+
+    private void deregister() {
+        if (registered) {
+            registered = false;
+            Duration budget = status.isRegistered() ? BUDGET : JUST_NOW.multipliedBy(3);
+            names.forEach(name -> coordinators.leave(participant, name, budget));
+        }
+    }
+
+    private void update(Status now) {
+        // A rejected renewal says that the coordinators do not take this instance; an outage leaves its lease in place.
+        registered = now.isRegistered() || (registered && now.kind() == Kind.UNREACHABLE);
+        Status before = status;
+        status = now;
+        if (now.isRegistered() && now.kind() != before.kind()) {
+            LOG.info(
+                    "Registered with the coordinators, participant={}, instance={}, delivery={}, url={}",
+                    participant,
+                    names.get(0),
+                    now.kind() == Kind.POLLING ? "polling" : "callbacks",
+                    now.url());
+        } else if (now.problem() != null && (before.problem() == null || now.kind() != before.kind())) {
+            LOG.warn(
+                    "Could not register with the coordinators, retrying, participant={}, problem={}",
+                    participant,
+                    now.problem());
+        }
+    }
+
+    /** Deregisters, if the instance is registered, and ends the renewals. */
+    public void end() {
+        renewing.lock();
+        try {
+            deregister();
+            left = true;
+        } finally {
+            renewing.unlock();
+        }
+    }
+}

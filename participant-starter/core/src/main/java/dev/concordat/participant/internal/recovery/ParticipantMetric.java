@@ -1,0 +1,68 @@
+package dev.concordat.participant.internal.recovery;
+
+import io.micrometer.common.docs.KeyName;
+import io.micrometer.core.instrument.Meter;
+import io.micrometer.core.instrument.docs.MeterDocumentation;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every meter of a service with the starter. Where it has several databases, the gauges are those of the one that has the fewest
+ * slots left. {@code docs/metrics.md} is made of it.
+ */
+public enum ParticipantMetric implements MeterDocumentation {
+    SLOTS_USED(
+            "concordat.prepared.slots.used",
+            "Prepared transactions on the database server, in all its databases and from all applications",
+            null),
+    SLOTS_MAX(
+            "concordat.prepared.slots.max",
+            "Maximum number of prepared transactions on the database server (max_prepared_transactions)",
+            null),
+    OLDEST_PREPARED(
+            "concordat.prepared.oldest.age",
+            "Age of the oldest prepared branch in this service's database; 0 if there is none",
+            "seconds"),
+    INCOMPLETE_COMMITS(
+            "concordat.commits.incomplete",
+            "Committed transactions whose method returned before this participant had confirmed the commit",
+            null) {
+        @Override
+        public Meter.Type getType() {
+            return Meter.Type.COUNTER;
+        }
+
+        @Override
+        public KeyName[] getKeyNames() {
+            return new KeyName[] {() -> "participant"};
+        }
+    };
+
+    private final String meterName;
+    private final String description;
+    private final @Nullable String unit;
+
+    ParticipantMetric(String meterName, String description, @Nullable String unit) {
+        this.meterName = meterName;
+        this.description = description;
+        this.unit = unit;
+    }
+
+    @Override
+    public String getName() {
+        return meterName;
+    }
+
+    @Override
+    public Meter.Type getType() {
+        return Meter.Type.GAUGE;
+    }
+
+    @Override
+    public @Nullable String getBaseUnit() {
+        return unit;
+    }
+
+    public String description() {
+        return description;
+    }
+}

@@ -1,0 +1,35 @@
+package dev.concordat.participant.internal.recovery;
+
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The database cannot take part in global transactions as it is. */
+public class UnfitDatabaseException extends RuntimeException {
+
+    private static final long serialVersionUID = 1L;
+
+    private final transient List<Diagnosis> findings;
+
+    /** With at least one finding. */
+    public UnfitDatabaseException(List<Diagnosis> findings) {
+        super(findings.stream().map(Diagnosis::problem).collect(Collectors.joining("; ")));
+        this.findings = List.copyOf(findings);
+    }
+
+    /** What was found. */
+    public List<Diagnosis> findings() {
+        return findings;
+    }
+
+    /** The same, said of one DataSource among several. */
+    public UnfitDatabaseException of(String dataSource) {
+        return new UnfitDatabaseException(findings.stream()
+                .map(
+                        finding -> new Diagnosis(
+                                "DataSource '" + dataSource + "': " + finding.problem(),
+                                finding.remedy()
+                                        + " If the DataSource is never part of a global transaction, list the bean in"
+                                        + " concordat.participant.excluded-data-sources, which gives up atomicity for its writes."))
+                .toList());
+    }
+}

@@ -1,0 +1,156 @@
+package dev.concordat.participant.internal.web;
+
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.ReadOnlyHeader;
+import dev.concordat.protocol.TransactionHeader;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.web.context.request.async.WebAsyncUtils;
+import org.springframework.web.filter.OncePerRequestFilter;
+import org.springframework.web.util.WebUtils;
+
+/**
+ * Opens a branch context for a request that belongs to a global transaction, and answers with the branches. A request
+ * with the read-only marker gets a context that rejects writes.
+ */
+public final class BranchContextFilter extends OncePerRequestFilter {
+
+    private static final int BAD_REQUEST = 400;
+    private static final int UNAVAILABLE = 503;
+
+    private final ParticipantName participant;
+    private final Function<BranchScope, @Nullable String> refusals;
+    private final Withdrawal withdrawal;
+    private final RequestForwarder passingOn;
+
+    /** Of an instance that is alone; {@code refusals} say why no branch can begin now in a scope, or null. */
+    public BranchContextFilter(
+            ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
+        this(participant, refusals, withdrawal, "alone", Holders.NONE);
+    }
+
+    /** {@code holders} says who holds what an earlier call began, {@code instance} is the name of this one. */
+    public BranchContextFilter(
+            ParticipantName participant,
+            Function<BranchScope, @Nullable String> refusals,
+            Withdrawal withdrawal,
+            String instance,
+            Holders holders) {
+        this.participant = participant;
+        this.refusals = refusals;
+        this.withdrawal = withdrawal;
+        this.passingOn = new RequestForwarder(instance, holders);
+    }
+
+    @Override
+    protected boolean shouldNotFilter(HttpServletRequest request) {
+        return !isInTransaction(request);
+    }
+
+    /** Whether the request was made during a global transaction, enlisted or not. */
+    static boolean isInTransaction(HttpServletRequest request) {
+        return request.getHeader(TransactionHeader.NAME) != null || request.getHeader(ReadOnlyHeader.NAME) != null;
+    }
+
+    @Override
+    protected boolean shouldNotFilterAsyncDispatch() {
+        return false;
+    }
+
+    @Override
+    protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+            throws ServletException, IOException {
+        BranchesResponse wrapped = WebUtils.getNativeResponse(response, BranchesResponse.class);
+        if (wrapped != null) {
+            run(request, wrapped, response, chain);
+            return;
+        }
+        if (request.getHeader(TransactionHeader.NAME) == null) {
+            wrapped = openReadOnly(request, response);
+        } else {
+            TransactionHeader header = header(request, response);
+            if (header == null || passingOn.answers(request, response, header)) {
+                return;
+            }
+            wrapped = open(header, response);
+        }
+        if (wrapped != null) {
+            run(new BranchesRequest(request, wrapped), wrapped, wrapped, chain);
+        }
+    }
+
+    private static BranchesResponse openReadOnly(HttpServletRequest request, HttpServletResponse response) {
+        ReadOnlyHeader marker = ReadOnlyHeader.parse(String.valueOf(request.getHeader(ReadOnlyHeader.NAME)));
+        BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
+        return new BranchesResponse(response, scope, new BranchesAnswer(scope, Withdrawal.NONE, true), false);
+    }
+
+    private static @Nullable TransactionHeader header(HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        try {
+            return TransactionHeader.parse(String.valueOf(request.getHeader(TransactionHeader.NAME)));
+        } catch (IllegalArgumentException e) {
+            new Problem(BAD_REQUEST, "invalid-request", "Malformed " + TransactionHeader.NAME, e.getMessage() + "")
+                    .send(response);
+            return null;
+        }
+    }
+
+    private @Nullable BranchesResponse open(TransactionHeader header, HttpServletResponse response) throws IOException {
+        BranchRegistry book = BranchRegistry.ofCall(header.branch(), participant);
+        BranchScope scope =
+                new BranchScope(header.transaction(), book, header.timeLeft(), System::nanoTime, header.prepare());
+        String refusal = refusals.apply(scope);
+        if (refusal != null) {
+            response.setHeader(BranchesHeader.NAME, "");
+            response.setHeader("Retry-After", "1");
+            new Problem(UNAVAILABLE, "overloaded", "Not accepting branches", refusal + "; nothing was done")
+                    .send(response);
+            return null;
+        }
+        return new BranchesResponse(
+                response,
+                scope,
+                new BranchesAnswer(scope, withdrawal, header.redirectsReported()),
+                header.acceptsCompactBranches());
+    }
+
+    /** {@code given} is what goes on: ours, or in a dispatch what inner filters have put around it. */
+    private static void run(
+            HttpServletRequest request, BranchesResponse response, HttpServletResponse given, FilterChain chain)
+            throws ServletException, IOException {
+        BranchScope.Binding binding = response.scope().bind();
+        boolean returned = false;
+        try {
+            WebAsyncUtils.getAsyncManager(request)
+                    .registerCallableInterceptor(
+                            BranchContextFilter.class,
+                            new ScopedCallable(response.scope(), response.answer()::workWasSeen));
+            chain.doFilter(request, given);
+            returned = true;
+        } finally {
+            binding.close();
+            if (request.isAsyncStarted()) {
+                response.answer().goesOnElsewhere();
+            } else {
+                response.finish(!returned, problem(request));
+            }
+        }
+    }
+
+    /** What an exception handler of Spring MVC has turned into an answer, if one has. */
+    private static @Nullable String problem(HttpServletRequest request) {
+        return request.getAttribute("org.springframework.web.servlet.DispatcherServlet.EXCEPTION")
+                        instanceof Throwable thrown
+                ? thrown.toString()
+                : null;
+    }
+}

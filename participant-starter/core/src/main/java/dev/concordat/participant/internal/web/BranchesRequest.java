@@ -1,0 +1,65 @@
+package dev.concordat.participant.internal.web;
+
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletRequestWrapper;
+
+/** Sees to it that work that goes on after the handler answers by the same response, and completes through us. */
+final class BranchesRequest extends HttpServletRequestWrapper {
+
+    private final BranchesResponse response;
+
+    BranchesRequest(HttpServletRequest request, BranchesResponse response) {
+        super(request);
+        this.response = response;
+    }
+
+    @Override
+    public AsyncContext startAsync() {
+        return startAsync(this, response);
+    }
+
+    @Override
+    public AsyncContext startAsync(ServletRequest request, ServletResponse given) {
+        AsyncContext started = super.startAsync(request, given);
+        // At once, as the work may have ended before the handler returns.
+        response.answer().goesOnElsewhere();
+        if (response.scope().isReadOnly()) {
+            // An enlisted call needs no listener: its caller treats a response without the branch list as lost.
+            started.addListener(new ContainerErrorListener(response));
+        }
+        return new BranchesAsyncContext(started, response);
+    }
+
+    @Override
+    public AsyncContext getAsyncContext() {
+        return new BranchesAsyncContext(super.getAsyncContext(), response);
+    }
+
+    /** Reports a rejected write even if the handler never completes the request. */
+    private record ContainerErrorListener(BranchesResponse response) implements AsyncListener {
+
+        @Override
+        public void onTimeout(AsyncEvent event) {
+            response.beforeContainerError();
+        }
+
+        @Override
+        public void onError(AsyncEvent event) {
+            response.beforeContainerError();
+        }
+
+        @Override
+        public void onComplete(AsyncEvent event) {
+            // Threads that were started during the request may write again from now on.
+            response.scope().book().seal();
+        }
+
+        @Override
+        public void onStartAsync(AsyncEvent event) {}
+    }
+}

@@ -1,0 +1,193 @@
+package dev.concordat.participant.internal.web;
+
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.BranchesHeader;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletResponse;
+import jakarta.servlet.http.HttpServletResponseWrapper;
+import java.io.IOException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.web.util.ContentCachingResponseWrapper;
+
+/**
+ * Holds the body back until the branches are known, as the header goes before it; streams and server-sent events too.
+ * What sends the answer at once (errors, redirects) gets the header first.
+ *
+ * <p>The buffer is hidden from the chain of wrappers. Filters commonly reuse a {@link ContentCachingResponseWrapper} that
+ * they find there and copy its body to the response, which would send the body before the header.
+ */
+final class BranchesResponse extends HttpServletResponseWrapper {
+
+    private static final int CONFLICT = 409;
+
+    private final ContentCachingResponseWrapper buffer;
+    private final BranchScope scope;
+    private final BranchesAnswer answer;
+    private final boolean compactAccepted;
+
+    BranchesResponse(HttpServletResponse response, BranchScope scope, BranchesAnswer answer, boolean compactAccepted) {
+        this(new ContentCachingResponseWrapper(response), scope, answer, compactAccepted);
+    }
+
+    private BranchesResponse(
+            ContentCachingResponseWrapper buffer, BranchScope scope, BranchesAnswer answer, boolean compactAccepted) {
+        super(buffer);
+        this.buffer = buffer;
+        this.scope = scope;
+        this.answer = answer;
+        this.compactAccepted = compactAccepted;
+    }
+
+    @Override
+    public ServletResponse getResponse() {
+        return buffer.getResponse();
+    }
+
+    @Override
+    public void setResponse(ServletResponse response) {
+        buffer.setResponse(response);
+    }
+
+    BranchScope scope() {
+        return scope;
+    }
+
+    BranchesAnswer answer() {
+        return answer;
+    }
+
+    /**
+     * Sends the answer. From here on nothing can join the transaction in this call.
+     *
+     * @param failed whether the status does not tell yet that it is an error
+     */
+    void finish(boolean failed, @Nullable String problem) throws IOException {
+        if (failed) {
+            writeHeader(true, getStatus(), problem);
+            // Half a body, once sent, would make a success of it: the status is the container's to set.
+            resetBuffer();
+            return;
+        }
+        if (!replace(getStatus())) {
+            writeHeader(false, getStatus(), problem);
+            announceLength();
+        }
+        buffer.copyBodyToResponse();
+    }
+
+    /** Of a body that is not sent, as in an answer to HEAD or a 304; that of one that is sent the body tells. */
+    private void announceLength() {
+        String length = getHeader(HttpHeaders.CONTENT_LENGTH);
+        if (length != null && buffer.getContentSize() == 0) {
+            getResponse().setContentLengthLong(Long.parseLong(length));
+        }
+    }
+
+    private void writeHeader(boolean failed, int status, @Nullable String problem) {
+        BranchesHeader branches = answer.header(failed, status, problem);
+        boolean aborts = writeAbortHeader();
+        if (!scope.isReadOnly()) {
+            setHeader(BranchesHeader.NAME, BranchesField.format(branches, compactAccepted));
+        } else if (!aborts) {
+            return;
+        }
+        // Votes are for one transaction only: an answer from a cache would report branches that nobody prepared.
+        setHeader("Cache-Control", "no-store");
+    }
+
+    private boolean writeAbortHeader() {
+        Optional<AbortCause> fatal = scope.book().fatalCause();
+        fatal.ifPresent(cause -> setHeader(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()));
+        return fatal.isPresent();
+    }
+
+    /** Asynchronous work failed or timed out, so the container may send an error that does not pass the filter. */
+    void beforeContainerError() {
+        if (!scope.book().isSealed()) {
+            writeAbortHeader();
+        }
+    }
+
+    /** Replaces a response that must not be sent with an error; returns whether it did. */
+    private boolean replace(int status) throws IOException {
+        return scope.isReadOnly() ? refuseSuccessAfterRejectedWrite(status) : refuseRedirect(status);
+    }
+
+    /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
+    private boolean refuseSuccessAfterRejectedWrite(int status) throws IOException {
+        writeHeader(false, status, null);
+        Optional<AbortCause> rejected = scope.book().fatalCause();
+        if (rejected.isEmpty() || status >= SC_BAD_REQUEST || isCommitted()) {
+            return false;
+        }
+        reset();
+        writeHeader(true, CONFLICT, null);
+        Problem.rejectedWrite(rejected.get().detail()).send(this);
+        return true;
+    }
+
+    private boolean refuseRedirect(int status) throws IOException {
+        if (!answer.mustNotRedirect(status)) {
+            return false;
+        }
+        reset();
+        writeHeader(true, CONFLICT, null);
+        new Problem(
+                        CONFLICT,
+                        "redirect-in-transaction",
+                        "Redirect inside a global transaction",
+                        "this response would redirect (" + status
+                                + "), and a client that follows redirects automatically would lose the branches that it"
+                                + " reports. Nothing was done. Use a client from Spring Boot's builders, which handle"
+                                + " redirects in global transactions, or disable redirects in the client")
+                .send(this);
+        return true;
+    }
+
+    @Override
+    public void sendError(int status) throws IOException {
+        writeHeader(true, status, null);
+        resetBuffer();
+        super.sendError(status);
+    }
+
+    @Override
+    public void sendError(int status, String message) throws IOException {
+        writeHeader(true, status, null);
+        resetBuffer();
+        super.sendError(status, message);
+    }
+
+    @Override
+    public void sendRedirect(String location) throws IOException {
+        if (!replace(SC_FOUND)) {
+            writeHeader(false, SC_FOUND, null);
+            resetBuffer();
+            // Not by its sisters: what is around us, such as Spring's filter for forwarded headers, knows this one
+            // only.
+            super.sendRedirect(location);
+        }
+    }
+
+    @Override
+    public void sendRedirect(String location, boolean clearBuffer) throws IOException {
+        sendRedirect(location, SC_FOUND, clearBuffer);
+    }
+
+    @Override
+    public void sendRedirect(String location, int status) throws IOException {
+        sendRedirect(location, status, true);
+    }
+
+    @Override
+    public void sendRedirect(String location, int status, boolean clearBuffer) throws IOException {
+        if (!replace(status)) {
+            writeHeader(false, status, null);
+            super.sendRedirect(location, status, clearBuffer);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.concordat.participant.internal.web;
+
+import jakarta.servlet.Filter;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.ServletRequest;
+import jakarta.servlet.ServletResponse;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.function.IntConsumer;
+
+/** Reports the status of each callback. It runs before the application's filters, so it also sees what Spring Security rejects. */
+public final class CallbackStatusFilter implements Filter {
+
+    private final String ignoredAgent;
+    private final IntConsumer statuses;
+
+    /** @param ignoredAgent user agent of requests that are no callbacks */
+    public CallbackStatusFilter(String ignoredAgent, IntConsumer statuses) {
+        this.ignoredAgent = ignoredAgent;
+        this.statuses = statuses;
+    }
+
+    @Override
+    public void doFilter(ServletRequest request, ServletResponse response, FilterChain chain)
+            throws IOException, ServletException {
+        chain.doFilter(request, response);
+        if (request instanceof HttpServletRequest http
+                && http.getMethod().equals("POST")
+                && !ignoredAgent.equals(http.getHeader("User-Agent"))
+                && response instanceof HttpServletResponse sent) {
+            statuses.accept(sent.getStatus());
+        }
+    }
+}

@@ -1,0 +1,147 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.TransactionHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.web.reactive.function.BodyInserters;
+import org.springframework.web.reactive.function.client.ClientRequest;
+import org.springframework.web.reactive.function.client.ClientResponse;
+import org.springframework.web.reactive.function.client.ExchangeFilterFunction;
+import org.springframework.web.reactive.function.client.ExchangeFunction;
+import org.springframework.web.reactive.function.client.WebClient;
+import reactor.core.publisher.Mono;
+import reactor.util.context.ContextView;
+
+/**
+ * Propagates the global transaction through {@code WebClient}, as {@link BranchPropagationInterceptor} does for
+ * {@code RestClient}. Client beans and Boot's builder already have this filter; for other clients call
+ * {@link #customize}. Each subscription is a separate call. Thread-safe.
+ *
+ * <p>The transaction comes from Reactor's context, or else from the subscribing thread, or else from the thread that
+ * created the exchange.
+ */
+public final class BranchPropagationFilter implements ExchangeFilterFunction {
+
+    /** The key of the transaction scope in Reactor's context. */
+    public static final String CONTEXT_KEY = BranchScope.CONTEXT_KEY;
+
+    private static final String ASSEMBLED_IN = BranchPropagationFilter.class.getName() + ".assembledIn";
+
+    private final OutgoingCalls calls;
+
+    /** Creates a filter that opens its calls with {@code calls}. */
+    public BranchPropagationFilter(OutgoingCalls calls) {
+        this.calls = calls;
+    }
+
+    /** Adds the filter above the load balancer, or else innermost, unless the builder has it already. */
+    public void customize(WebClient.Builder builder) {
+        if (isIn(builder)) {
+            return;
+        }
+        builder.defaultRequest(
+                        request -> BranchScope.current().ifPresent(scope -> request.attribute(ASSEMBLED_IN, scope)))
+                .filters(chain -> chain.add(LoadBalancers.indexIn(chain), this));
+    }
+
+    /** Returns a client that has the filter: the given one if it has it already. */
+    public WebClient instrument(WebClient client) {
+        WebClient.Builder builder = client.mutate();
+        if (isIn(builder)) {
+            return client;
+        }
+        customize(builder);
+        return builder.build();
+    }
+
+    private static boolean isIn(WebClient.Builder builder) {
+        List<ExchangeFilterFunction> chain = new ArrayList<>();
+        builder.filters(chain::addAll);
+        return chain.stream().anyMatch(BranchPropagationFilter.class::isInstance);
+    }
+
+    @Override
+    public Mono<ClientResponse> filter(ClientRequest request, ExchangeFunction next) {
+        return Mono.deferContextual(context -> hop(scope(request, context), request, next, 0));
+    }
+
+    private static @Nullable BranchScope scope(ClientRequest request, ContextView context) {
+        if (context.getOrDefault(CONTEXT_KEY, null) instanceof BranchScope scope) {
+            return scope;
+        }
+        return BranchScope.current()
+                .orElseGet(
+                        () -> request.attribute(ASSEMBLED_IN).orElse(null) instanceof BranchScope scope ? scope : null);
+    }
+
+    private Mono<ClientResponse> hop(
+            @Nullable BranchScope scope, ClientRequest request, ExchangeFunction next, int hops) {
+        Optional<OutgoingCall> opened;
+        try {
+            opened = calls.open(scope, request.url(), request.headers().getFirst(TransactionHeader.NAME));
+        } catch (BranchRefusedException e) {
+            return Mono.error(e);
+        }
+        if (opened.isEmpty()) {
+            return next.exchange(request);
+        }
+        OutgoingCall call = opened.get();
+        ClientRequest sent = ClientRequest.from(request)
+                .headers(headers -> {
+                    OutgoingCall.REQUEST_HEADERS.forEach(headers::remove);
+                    headers.set(call.headerName(), call.header());
+                })
+                .build();
+        NonRedirectingConnector.Answering answering = new NonRedirectingConnector.Answering();
+        return next.exchange(sent)
+                .contextWrite(context ->
+                        call.isEnlisted() ? context.put(NonRedirectingConnector.Answering.class, answering) : context)
+                .flatMap(response -> answered(call, response))
+                .doOnError(thrown -> call.lost(thrown.getClass().getSimpleName()))
+                .doOnCancel(() -> call.lost("the call was canceled"))
+                .flatMap(response -> {
+                    Optional<Redirect> redirect = answering.isRedirectOurs() && hops < Redirect.MAX_HOPS
+                            ? redirect(request, response)
+                            : Optional.empty();
+                    return redirect.isEmpty()
+                            ? Mono.just(response)
+                            : response.releaseBody()
+                                    .then(Mono.defer(
+                                            () -> hop(scope, follow(request, redirect.get()), next, hops + 1)));
+                });
+    }
+
+    private static Mono<ClientResponse> answered(OutgoingCall call, ClientResponse response) {
+        try {
+            call.received(response.statusCode().value(), response.headers().asHttpHeaders()::get);
+            return Mono.just(response);
+        } catch (RuntimeException e) {
+            return response.releaseBody().then(Mono.error(e));
+        }
+    }
+
+    private static Optional<Redirect> redirect(ClientRequest request, ClientResponse response) {
+        return Redirect.of(
+                request.method().name(),
+                request.url(),
+                response.statusCode().value(),
+                response.headers().asHttpHeaders().getFirst(HttpHeaders.LOCATION));
+    }
+
+    private static ClientRequest follow(ClientRequest former, Redirect redirect) {
+        ClientRequest.Builder next = ClientRequest.from(former)
+                .url(redirect.address())
+                .method(HttpMethod.valueOf(redirect.method()))
+                .headers(headers -> headers.headerNames().stream()
+                        .filter(name -> !redirect.carries(name) || OutgoingCall.isRequestHeader(name))
+                        .toList()
+                        .forEach(headers::remove));
+        return (redirect.keepsBody() ? next : next.body(BodyInserters.empty())).build();
+    }
+}

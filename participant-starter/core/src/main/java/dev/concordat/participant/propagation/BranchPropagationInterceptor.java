@@ -1,0 +1,128 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.protocol.TransactionHeader;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Objects;
+import java.util.Optional;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.HttpRequest;
+import org.springframework.http.client.ClientHttpRequestExecution;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+import org.springframework.http.client.support.HttpRequestWrapper;
+
+/**
+ * Propagates the global transaction to the next service and collects its branches. Client beans and Boot's builders
+ * already have this interceptor; add the bean to other clients. Thread-safe.
+ *
+ * <p>If the underlying client does not follow a redirect, the interceptor does: each hop is a call with its own branch.
+ */
+public final class BranchPropagationInterceptor implements ClientHttpRequestInterceptor {
+
+    private final OutgoingCalls calls;
+
+    /** Creates an interceptor that opens its calls with {@code calls}. */
+    public BranchPropagationInterceptor(OutgoingCalls calls) {
+        this.calls = calls;
+    }
+
+    @Override
+    public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            throws IOException {
+        HttpRequest hop = request;
+        byte[] content = body;
+        for (int hops = 0; ; hops++) {
+            Optional<OutgoingCall> opened =
+                    calls.open(address(request, hop), hop.getHeaders().getFirst(TransactionHeader.NAME));
+            if (opened.isEmpty()) {
+                return execution.execute(hop, content);
+            }
+            ClientHttpResponse response = exchange(opened.get(), hop, content, execution);
+            Optional<Redirect> redirect = hops < Redirect.MAX_HOPS ? redirect(hop, response) : Optional.empty();
+            if (redirect.isEmpty()) {
+                return response;
+            }
+            response.close();
+            hop = new Hop(hop, redirect.get());
+            content = redirect.get().keepsBody() ? content : new byte[0];
+        }
+    }
+
+    /** Below a load balancer, an instance that is in neither host list is classified by the name of its service. */
+    private URI address(HttpRequest first, HttpRequest hop) {
+        URI address = hop.getURI();
+        return first.getAttributes().get(RestClients.SERVICE_URL) instanceof URI service
+                        && Objects.equals(
+                                address.getRawAuthority(), first.getURI().getRawAuthority())
+                        && calls.isUnlisted(address)
+                ? service
+                : address;
+    }
+
+    private static ClientHttpResponse exchange(
+            OutgoingCall call, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
+            throws IOException {
+        OutgoingCall.REQUEST_HEADERS.forEach(request.getHeaders()::remove);
+        request.getHeaders().set(call.headerName(), call.header());
+        ClientHttpResponse response;
+        try {
+            response = execution.execute(request, body);
+        } catch (IOException | RuntimeException | Error e) {
+            call.lost(e.getClass().getSimpleName());
+            throw e;
+        }
+        try {
+            call.received(response.getStatusCode().value(), response.getHeaders()::get);
+            return response;
+        } catch (IOException | RuntimeException e) {
+            call.lost(e.getClass().getSimpleName());
+            response.close();
+            throw e;
+        }
+    }
+
+    private static Optional<Redirect> redirect(HttpRequest request, ClientHttpResponse response) throws IOException {
+        return response instanceof DeferredResponse still && still.follows()
+                ? Redirect.of(
+                        request.getMethod().name(),
+                        request.getURI(),
+                        still.getStatusCode().value(),
+                        still.getHeaders().getFirst(HttpHeaders.LOCATION))
+                : Optional.empty();
+    }
+
+    /** The next request of a call that was redirected. */
+    private static final class Hop extends HttpRequestWrapper {
+
+        private final Redirect redirect;
+        private final HttpHeaders headers = new HttpHeaders();
+
+        Hop(HttpRequest former, Redirect redirect) {
+            super(former);
+            this.redirect = redirect;
+            former.getHeaders().forEach((name, values) -> {
+                if (redirect.carries(name)) {
+                    headers.addAll(name, values);
+                }
+            });
+            OutgoingCall.REQUEST_HEADERS.forEach(headers::remove);
+        }
+
+        @Override
+        public URI getURI() {
+            return redirect.address();
+        }
+
+        @Override
+        public HttpMethod getMethod() {
+            return HttpMethod.valueOf(redirect.method());
+        }
+
+        @Override
+        public HttpHeaders getHeaders() {
+            return headers;
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package dev.concordat.participant.propagation;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.ReadOnlyHeader;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call that carries the read-only marker. It has no branch, so it affects the transaction only if the callee reports
+ * that it rejected a write.
+ */
+record ReadOnlyCall(BranchScope scope, Target target) implements OutgoingCall {
+
+    @Override
+    public boolean isEnlisted() {
+        return false;
+    }
+
+    @Override
+    public String header() {
+        return new ReadOnlyHeader(scope.timeLeft()).format();
+    }
+
+    @Override
+    public String headerReportingRedirects() {
+        return header();
+    }
+
+    @Override
+    public void answered(int status, @Nullable List<String> values) {
+        // There are no votes.
+    }
+
+    @Override
+    public BranchRefusedException aborted(AbortHeader abort) {
+        if (scope.isReadOnly()) {
+            // The host to list is the one that this service was called at, and only its caller knows that name.
+            return scope.rejectWrite("at " + target + ", " + abort.cause(), null);
+        }
+        String detail = "host '" + target.host() + "' is in neither concordat.propagation.hosts nor"
+                + " concordat.propagation.excluded-hosts, so calls to it are read-only. Add it to"
+                + " concordat.propagation.hosts. Excluding it gives up atomicity: its writes stay when the transaction"
+                + " aborts. The call to " + target + " was rejected: " + abort.cause();
+        scope.book().setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, detail));
+        return new BranchRefusedException(scope.transaction(), detail, null);
+    }
+
+    @Override
+    public void lost(String problem) {
+        // A participant has written nothing, and a third party is outside the transaction.
+    }
+}

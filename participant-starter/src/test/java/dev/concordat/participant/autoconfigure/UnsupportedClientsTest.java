@@ -1,0 +1,34 @@
+package dev.concordat.participant.autoconfigure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.r2dbc.spi.ConnectionFactory;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.mockito.Mockito;
+import org.springframework.beans.factory.support.StaticListableBeanFactory;
+
+/** What can take no part is named at the start. */
+class UnsupportedClientsTest {
+
+    private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
+
+    @Test
+    void aReactiveDatabaseIsNamed() {
+        beans.addBean("ledger", Mockito.mock(ConnectionFactory.class));
+        beans.addBean("other", "no database");
+
+        assertThat(new UnsupportedClients(beans).all()).singleElement().satisfies(one -> {
+            assertThat(one.kind()).isEqualTo("ConnectionFactory");
+            assertThat(one.name()).isEqualTo("ledger");
+            assertThat(one.status().words()).isEqualTo("does not participate");
+            assertThat(one.because()).contains("use JDBC or JPA");
+        });
+    }
+
+    @Test
+    void aLibraryThatIsNotThereHasNoBeans() {
+        assertThat(new UnsupportedClients(beans, Map.of("no.such.Type", "none")).all())
+                .isEmpty();
+    }
+}

@@ -1,0 +1,78 @@
+package dev.concordat.participant.internal.branch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.initiator.CompletionPlan;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.BranchesHeader.Entry;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A branch that a nested call left prepared gets a decision, although the initiator knows no branch. */
+class LeftOutBranchesTest {
+
+    private final BranchRegistry initiator = BranchRegistry.ofInitiator(new ParticipantName("shop"), true);
+    private final BranchId call = initiator.openCall();
+    private final BranchRegistry callee = BranchRegistry.ofCall(call, new ParticipantName("stock"));
+
+    private static BranchesHeader sent(BranchesHeader header) {
+        return BranchesHeader.parse(header.formatCompact());
+    }
+
+    private void nestedCallFailsAndLeavesABranch() {
+        BranchId nested = callee.openCall();
+        callee.failed(
+                nested,
+                new BranchesHeader(List.of(Entry.refused(nested.child(1), new ParticipantName("ledger"), null))));
+    }
+
+    @Test
+    void aCalleeThatSwallowsTheFailureStillCausesAnAbortOfWhatWasLeft() {
+        nestedCallFailsAndLeavesABranch();
+
+        initiator.answered(call, sent(callee.report()));
+
+        assertThat(CompletionPlan.of(initiator.conclusion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+    }
+
+    @Test
+    void anInitiatorThatFailsAfterwardsSendsItsAbort() {
+        nestedCallFailsAndLeavesABranch();
+        initiator.answered(call, sent(callee.report()));
+
+        initiator.setRollbackOnly("requested", "failed");
+
+        assertThat(CompletionPlan.of(initiator.conclusion())).isInstanceOf(CompletionPlan.Step.Abort.class);
+    }
+
+    @Test
+    void aCalleeThatLostAResponseAndFailsCausesAnAbort() {
+        callee.lost(callee.openCall(), null, "no response");
+
+        initiator.failed(call, sent(callee.reportFailure(List.of())));
+
+        assertThat(CompletionPlan.of(initiator.conclusion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+    }
+
+    @Test
+    void aToleratedLostCallCausesAnAbortWhenThereIsNothingToCommit() {
+        initiator.lost(call, null, "no response");
+
+        assertThat(CompletionPlan.of(initiator.conclusion())).isInstanceOf(CompletionPlan.Step.CleanUp.class);
+    }
+
+    @Test
+    void theNoticeIsInNoCommit() {
+        nestedCallFailsAndLeavesABranch();
+        callee.voted(callee.openLocal(), Vote.PREPARED);
+
+        initiator.answered(call, sent(callee.report()));
+
+        assertThat(initiator.conclusion())
+                .isEqualTo(new Conclusion.Commit(List.of(new BranchRequest("1", "stock", "prepared", null))));
+    }
+}

@@ -1,0 +1,86 @@
+package dev.concordat.participant.internal.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.Ports;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** The common pool is the application's: in a parallel stream of transactions all of its threads wait for their commits. */
+@Isolated("keeps every thread of the common pool")
+class BusyCommonPoolTest {
+
+    private static final Duration BUDGET = Duration.ofSeconds(10);
+    private static final TransactionId TRANSACTION = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
+
+    /** More than it has, with those that it may have added for earlier tests. */
+    private static final int TASKS = 1_000;
+
+    private final Semaphore over = new Semaphore(0);
+
+    @BeforeEach
+    void allOfItsThreadsWait() {
+        for (int i = 0; i < TASKS; i++) {
+            ForkJoinPool.commonPool().execute(over::acquireUninterruptibly);
+        }
+        await().until(() -> over.getQueueLength() >= ForkJoinPool.getCommonPoolParallelism());
+    }
+
+    @AfterEach
+    void theyGoOn() {
+        over.release(TASKS);
+    }
+
+    @Test
+    void aDecisionIsHeard() {
+        try (StubCoordinator coordinator = new StubCoordinator()) {
+            CommitReply reply = clientOf(coordinator.url()).commit(TRANSACTION, List.of(), BUDGET, BUDGET);
+
+            assertThat(reply).isInstanceOf(CommitReply.Committed.class);
+        }
+    }
+
+    @Test
+    void soIsThatNobodyListens() {
+        CommitReply reply = clientOf("http://127.0.0.1:" + Ports.free())
+                .commit(TRANSACTION, List.of(), BUDGET, Duration.ofSeconds(1));
+
+        assertThat(reply).isInstanceOf(CommitReply.NothingDecided.class);
+    }
+
+    @Test
+    void aCommitDoesNotStayBehindARequestThatHangs() {
+        AtomicInteger sent = new AtomicInteger();
+        CommitGroups groups = new CommitGroups(
+                System::nanoTime, (path, body, timeout) -> new CompletableFuture<>(), new ClientThreads()::later);
+        CommitGroups.Alone hangs = new CommitGroups.Alone(1, BUDGET, () -> {
+            sent.incrementAndGet();
+            return new CompletableFuture<RequestResult>();
+        });
+
+        for (int i = 0; i < 2; i++) {
+            var unused = groups.ask(new GroupedCommit(TRANSACTION.value(), List.of(), null), hangs);
+        }
+
+        await().atMost(BUDGET).until(() -> sent.get() == 2);
+    }
+
+    private static CoordinatorClient clientOf(String url) {
+        return new CoordinatorClient(new CoordinatorSettings(List.of(URI.create(url)), null, BUDGET, BUDGET, BUDGET));
+    }
+}

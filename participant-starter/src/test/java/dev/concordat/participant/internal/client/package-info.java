@@ -1,0 +1,5 @@
+/** Tests of requests to coordinators that answer wrongly, late or not at all. */
+@NullMarked
+package dev.concordat.participant.internal.client;
+
+import org.jspecify.annotations.NullMarked;

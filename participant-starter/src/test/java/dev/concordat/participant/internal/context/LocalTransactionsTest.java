@@ -1,0 +1,343 @@
+package dev.concordat.participant.internal.context;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.springframework.transaction.TransactionExecution;
+
+@SuppressWarnings("try")
+class LocalTransactionsTest {
+
+    private final LocalTransactions manager = new LocalTransactions(() -> true, true);
+    private final LocalTransactions another = new LocalTransactions(() -> true, true);
+    private final BranchScope scope = scope();
+
+    /** A local transaction as Spring's manager describes it. */
+    private static final class Local implements TransactionExecution {
+        private boolean isNew = true;
+        private boolean nested;
+        private boolean completed;
+
+        @Override
+        public boolean isNewTransaction() {
+            return isNew;
+        }
+
+        @Override
+        public boolean isNested() {
+            return nested;
+        }
+
+        @Override
+        public boolean isCompleted() {
+            return completed;
+        }
+    }
+
+    @AfterEach
+    void nothingIsLeftOnTheThread() {
+        Local last = new Local();
+        manager.beforeBegin(last);
+        manager.afterCommit(last, null);
+        assertThat(LocalTransactions.innermost()).isEmpty();
+    }
+
+    private static BranchScope scope() {
+        return scope(BranchRegistry.ofInitiator(new ParticipantName("travel"), false));
+    }
+
+    private static BranchScope scopeOfCall() {
+        return scope(BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("hotel")));
+    }
+
+    private static BranchScope scope(BranchRegistry book) {
+        return new BranchScope(
+                TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
+                book,
+                Duration.ofMinutes(1),
+                System::nanoTime);
+    }
+
+    private static Local begin(LocalTransactions manager) {
+        Local local = new Local();
+        manager.beforeBegin(local);
+        manager.afterBegin(local, null);
+        return local;
+    }
+
+    private static void end(LocalTransactions manager, Local local) {
+        manager.beforeCommit(local);
+        local.completed = true;
+        manager.afterCommit(local, null);
+    }
+
+    private static LocalTransactions.Begun innermost() {
+        return LocalTransactions.innermost().orElseThrow();
+    }
+
+    @Test
+    void theOneThatBeganIsTheInnermostUntilItEnds() {
+        assertThat(LocalTransactions.innermost()).isEmpty();
+        Local local = begin(manager);
+
+        assertThat(innermost().isActive()).isTrue();
+        assertThat(innermost().isIndependent()).isFalse();
+
+        manager.beforeRollback(local);
+        manager.afterRollback(local, null);
+        assertThat(LocalTransactions.innermost()).isEmpty();
+    }
+
+    @Test
+    void oneThatSetsAnotherAsideIsIndependentAndThatOneIsBackAfterwards() {
+        Local outer = begin(manager);
+        LocalTransactions.Begun first = innermost();
+        Local inner = begin(manager);
+
+        assertThat(innermost().isIndependent()).isTrue();
+        assertThat(innermost()).isNotSameAs(first);
+        end(manager, inner);
+        assertThat(innermost()).isSameAs(first);
+        end(manager, outer);
+    }
+
+    @Test
+    void oneOfAnotherManagerSetsNothingAside() {
+        Local outer = begin(manager);
+        Local inner = begin(another);
+
+        assertThat(innermost().isIndependent()).isFalse();
+        end(another, inner);
+        end(manager, outer);
+    }
+
+    @Test
+    void oneThatIsAskedForAsNewIsIndependentOfTheScopeInWhichItIsAskedFor() {
+        try (BranchScope.Binding bound = scope.bind();
+                RequiresNew.Asked asked = RequiresNew.isAsked()) {
+            Local local = begin(manager);
+            assertThat(innermost().isIndependent()).isTrue();
+            end(manager, local);
+
+            try (RequiresNew.Asked none = RequiresNew.isNotAsked()) {
+                Local other = begin(manager);
+                assertThat(innermost().isIndependent()).isFalse();
+                end(manager, other);
+            }
+        }
+    }
+
+    @Test
+    void oneThatIsAskedForAsNewBeforeTheScopeBeginsBelongsToIt() {
+        try (RequiresNew.Asked asked = RequiresNew.isAsked();
+                BranchScope.Binding bound = scope.bind()) {
+            Local local = begin(manager);
+            assertThat(innermost().isIndependent()).isFalse();
+            end(manager, local);
+        }
+    }
+
+    @Test
+    void inACallOneThatIsAskedForAsNewIsIndependentOnlyOfALocalTransactionAroundIt() {
+        try (BranchScope.Binding bound = scopeOfCall().bind();
+                RequiresNew.Asked asked = RequiresNew.isAsked()) {
+            Local entry = begin(manager);
+            assertThat(innermost().isIndependent()).isFalse();
+            Local inner = begin(manager);
+            assertThat(innermost().isIndependent()).isTrue();
+            end(manager, inner);
+            end(manager, entry);
+        }
+    }
+
+    @Test
+    void aNewOneOfACallbackAfterARollbackIsIndependentOfWhatWasRolledBack() {
+        for (BranchScope each : List.of(scope, scopeOfCall())) {
+            try (BranchScope.Binding bound = each.bind()) {
+                Local rollingBack = begin(manager);
+                manager.beforeRollback(rollingBack);
+                try (RequiresNew.Asked asked = RequiresNew.isAsked()) {
+                    Local callback = begin(manager);
+                    assertThat(innermost().isIndependent()).isTrue();
+                    end(manager, callback);
+                }
+                manager.afterRollback(rollingBack, null);
+            }
+        }
+    }
+
+    @Test
+    void aNewOneOfACallbackAfterTheCommitBelongsToWhatWasCommitted() {
+        try (BranchScope.Binding bound = scope.bind()) {
+            Local committing = begin(manager);
+            manager.beforeCommit(committing);
+            try (RequiresNew.Asked asked = RequiresNew.isAsked()) {
+                Local callback = begin(manager);
+                assertThat(innermost().isIndependent()).isFalse();
+                end(manager, callback);
+            }
+            manager.afterCommit(committing, null);
+        }
+    }
+
+    @Test
+    void oneOfAnotherScopeSetsNothingAside() {
+        Local outer = begin(manager);
+        Local inner;
+        try (BranchScope.Binding bound = scope.bind()) {
+            inner = begin(manager);
+            assertThat(innermost().isIndependent()).isFalse();
+        }
+        end(manager, inner);
+        end(manager, outer);
+    }
+
+    private static Optional<String> doomed(LocalTransactions manager, BiConsumer<LocalTransactions, Local> ending) {
+        BranchScope scope = scope();
+        try (BranchScope.Binding bound = scope.bind()) {
+            ending.accept(manager, begin(manager));
+        }
+        scope.book().seal();
+        return scope.book().rollbackOnly().map(AbortCause::reason);
+    }
+
+    private static void rollBack(LocalTransactions manager, Local local) {
+        manager.beforeRollback(local);
+        manager.afterRollback(local, null);
+    }
+
+    @Test
+    void workIsMissingThatIsRolledBackBeforeItsFirstStatement() {
+        assertThat(doomed(manager, LocalTransactionsTest::rollBack)).contains("rolled-back");
+        assertThat(doomed(manager, (itself, local) -> itself.afterCommit(local, new IllegalStateException("invalid"))))
+                .contains("rolled-back");
+        assertThat(doomed(manager, LocalTransactionsTest::end)).isEmpty();
+    }
+
+    @Test
+    void whereStatementsAreSentAtOnceNothingIsMissingWithoutOneUnlessACallStands() {
+        LocalTransactions plain = new LocalTransactions(() -> true, false);
+
+        assertThat(doomed(plain, LocalTransactionsTest::rollBack)).isEmpty();
+        assertThat(doomed(plain, (itself, local) -> {
+                    called(Vote.READ_ONLY);
+                    rollBack(itself, local);
+                }))
+                .isEmpty();
+        assertThat(doomed(plain, (itself, local) -> {
+                    called(Vote.PREPARED);
+                    rollBack(itself, local);
+                }))
+                .contains("rolled-back");
+    }
+
+    private static void called(Vote vote) {
+        BranchRegistry book = BranchScope.current().orElseThrow().book();
+        BranchId call = book.openCall();
+        book.answered(
+                call, new BranchesHeader(List.of(new BranchesHeader.Entry(call, new ParticipantName("hotel"), vote))));
+    }
+
+    @Test
+    void nothingIsMissingOfWhatIsNoPartOfIt() {
+        assertThat(doomed(new LocalTransactions(() -> false, true), LocalTransactionsTest::rollBack))
+                .isEmpty();
+        assertThat(doomed(manager, (itself, outer) -> {
+                    rollBack(itself, begin(itself));
+                    end(itself, outer);
+                }))
+                .as("an independent one")
+                .isEmpty();
+    }
+
+    @Test
+    void whatBeginsWhileAnotherOneIsEndingSetsNothingAside() {
+        Local committing = begin(manager);
+        manager.beforeCommit(committing);
+        Local afterCommit = begin(manager);
+        assertThat(innermost().isIndependent()).isFalse();
+        end(manager, afterCommit);
+        manager.afterCommit(committing, null);
+
+        Local rollingBack = begin(manager);
+        manager.beforeRollback(rollingBack);
+        Local afterRollback = begin(manager);
+        assertThat(innermost().isIndependent()).isFalse();
+        end(manager, afterRollback);
+        manager.afterRollback(rollingBack, null);
+    }
+
+    @Test
+    void oneThatEndsIsNotTheOthersEnd() {
+        Local outer = begin(manager);
+        Local inner = begin(manager);
+        manager.beforeCommit(inner);
+        Local third = begin(manager);
+
+        assertThat(innermost().isIndependent())
+                .as("the outer one is still set aside")
+                .isTrue();
+        end(manager, third);
+        manager.afterCommit(inner, null);
+        end(manager, outer);
+    }
+
+    @Test
+    void aSavepointAndWhatJoinsAreNoTransactionsOfTheirOwn() {
+        Local savepoint = new Local();
+        savepoint.nested = true;
+        manager.beforeBegin(savepoint);
+        Local joining = new Local();
+        joining.isNew = false;
+        manager.beforeBegin(joining);
+
+        assertThat(LocalTransactions.innermost()).isEmpty();
+    }
+
+    @Test
+    void oneThatCouldNotBeginIsForgotten() {
+        Local local = new Local();
+        manager.beforeBegin(local);
+        assertThat(LocalTransactions.innermost()).isPresent();
+
+        manager.afterBegin(local, new IllegalStateException("no connection"));
+
+        assertThat(LocalTransactions.innermost()).isEmpty();
+    }
+
+    @Test
+    void oneThatEndedWithoutTellingIsForgotten() {
+        Local outer = begin(manager);
+        LocalTransactions.Begun first = innermost();
+        Local silent = begin(manager);
+        silent.completed = true;
+
+        assertThat(innermost()).isSameAs(first);
+        end(manager, outer);
+    }
+
+    @Test
+    void anotherThreadHasItsOwn() throws InterruptedException {
+        Local local = begin(manager);
+        AtomicReference<Boolean> seen = new AtomicReference<>();
+        Thread other = new Thread(() -> seen.set(LocalTransactions.innermost().isPresent()));
+        other.start();
+        other.join();
+
+        assertThat(seen).hasValue(false);
+        end(manager, local);
+    }
+}

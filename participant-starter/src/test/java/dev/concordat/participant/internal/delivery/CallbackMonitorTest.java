@@ -1,0 +1,63 @@
+package dev.concordat.participant.internal.delivery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.client.CallbackProbe;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+class CallbackMonitorTest {
+
+    private static final String URL = "http://shop/concordat";
+
+    private boolean backlog = true;
+    private int probed = 200;
+    private final CallbackMonitor monitor = new CallbackMonitor(() -> backlog, url -> probed);
+
+    private @Nullable String problem() {
+        monitor.check(URL);
+        monitor.check(URL);
+        return monitor.problem();
+    }
+
+    @Test
+    void namesTheFixForRejectedCallbacksUntilOneSucceeds() {
+        monitor.received(403);
+        assertThat(problem()).contains(URL, "403", "CSRF", "concordat.participant.token");
+
+        monitor.received(200);
+        assertThat(problem()).isNull();
+    }
+
+    @Test
+    void aStrangersRequestIsNoProblemWhileNothingIsOutstanding() {
+        backlog = false;
+        monitor.received(401);
+
+        assertThat(problem()).isNull();
+    }
+
+    @Test
+    void probesItsUrlWhenADueCallbackDoesNotArrive() {
+        probed = 404;
+        assertThat(problem()).as("none is due").isNull();
+
+        monitor.expect();
+        assertThat(problem()).contains("404", "concordat.participant.url");
+    }
+
+    @Test
+    void aCallbackThatWentToAnotherInstanceIsNoProblem() {
+        monitor.expect();
+
+        assertThat(problem()).isNull();
+    }
+
+    @Test
+    void reportsAUrlAtWhichNothingListens() {
+        monitor.expect();
+        probed = CallbackProbe.NO_CONNECTION;
+
+        assertThat(problem()).contains("nothing listens there");
+    }
+}

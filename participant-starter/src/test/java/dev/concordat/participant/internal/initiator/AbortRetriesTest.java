@@ -1,0 +1,138 @@
+package dev.concordat.participant.internal.initiator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.participant.testapp.StubCoordinator.Request;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Aborts that no coordinator confirmed are resent. */
+class AbortRetriesTest {
+
+    private static final Duration LONG = Duration.ofSeconds(20);
+
+    private final StubCoordinator coordinator = new StubCoordinator();
+    private final List<Request> accepted = new CopyOnWriteArrayList<>();
+    private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
+    private final CoordinatorClient client = new CoordinatorClient(
+            new CoordinatorSettings(List.of(URI.create(coordinator.url())), null, LONG, LONG, LONG));
+    private final AbortRetries retries = new AbortRetries(client, 2);
+    private final Initiator initiator = new Initiator(
+            client,
+            new InitiatorSettings(
+                    new ParticipantName("travel"),
+                    Duration.ofMinutes(2),
+                    Duration.ofMillis(200),
+                    Duration.ofMillis(200),
+                    Duration.ZERO,
+                    PrepareMode.ON_RETURN));
+
+    @AfterEach
+    void stop() {
+        retries.close(Duration.ZERO);
+        initiator.close();
+        coordinator.close();
+    }
+
+    private StubCoordinator.Answer accept(Request request) {
+        accepted.add(request);
+        return StubCoordinator.committing(request);
+    }
+
+    private BranchScope prepared() {
+        BranchScope scope = initiator.begin(GlobalTransactionOptions.DEFAULTS);
+        scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
+        return scope;
+    }
+
+    private void awaitAbortOf(TransactionId id) {
+        await().atMost(LONG)
+                .untilAsserted(() ->
+                        assertThat(accepted).extracting(Request::path).contains("/v1/transactions/" + id + "/abort"));
+    }
+
+    @Test
+    void abortIsDeliveredWithItsBranchesWhenTheCoordinatorReturns() {
+        coordinator.behave(StubCoordinator::refusing);
+        BranchScope scope = prepared();
+        initiator.abandon(scope, new IllegalStateException("failed"));
+
+        coordinator.behave(this::accept);
+
+        awaitAbortOf(scope.transaction());
+        assertThat(accepted).anySatisfy(request -> assertThat(request.body()).contains("\"participant\":\"travel\""));
+    }
+
+    @Test
+    void unknownCommitOutcomeIsFollowedByAnAbort() {
+        coordinator.behave(
+                request -> request.path().endsWith("/abort") ? accept(request) : StubCoordinator.proxying(request));
+        BranchScope scope = prepared();
+
+        assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(UnknownOutcomeException.class);
+
+        awaitAbortOf(scope.transaction());
+    }
+
+    @Test
+    void abortThatIsAlwaysRejectedDoesNotBlockOthers() {
+        TransactionId rejected = ids.next();
+        TransactionId other = ids.next();
+        coordinator.behave(request -> request.path().contains(rejected.value())
+                ? new StubCoordinator.Answer(403, "{\"type\":\"urn:concordat:problem:forbidden\"}")
+                : accept(request));
+
+        retries.add(rejected, "failed", List.of(), LONG);
+        retries.add(other, "failed", List.of(), LONG);
+
+        awaitAbortOf(other);
+    }
+
+    @Test
+    void expiredAbortIsDropped() {
+        coordinator.behave(this::accept);
+        TransactionId expired = ids.next();
+        TransactionId current = ids.next();
+
+        retries.add(expired, "failed", List.of(), Duration.ZERO);
+        retries.add(current, "failed", List.of(), LONG);
+
+        awaitAbortOf(current);
+        assertThat(accepted).noneMatch(request -> request.path().contains(expired.value()));
+    }
+
+    @Test
+    void queueIsBoundedAndShutdownDeliversIt() {
+        coordinator.behave(StubCoordinator::refusing);
+        TransactionId first = ids.next();
+        TransactionId second = ids.next();
+        assertThat(retries.add(first, "failed", List.of(), LONG)).isTrue();
+        assertThat(retries.add(second, "failed", List.of(), LONG)).isTrue();
+        assertThat(retries.add(ids.next(), "failed", List.of(), LONG)).isFalse();
+        coordinator.behave(this::accept);
+
+        retries.close(LONG);
+
+        assertThat(accepted)
+                .extracting(Request::path)
+                .contains("/v1/transactions/" + first + "/abort", "/v1/transactions/" + second + "/abort");
+        assertThat(retries.add(ids.next(), "failed", List.of(), LONG)).isFalse();
+    }
+}

@@ -1,0 +1,312 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.update;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.verify;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.PrepareMode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.postgresql.core.BaseConnection;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** How a local transaction comes to its vote where that takes more than one look. */
+@ExtendWith(OutputCaptureExtension.class)
+class BranchEndingTest {
+
+    private static final String ASSIGNED = "select pg_catalog.pg_current_xact_id_if_assigned()";
+    private static final String PREPARE = "prepare transaction";
+
+    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
+    private final ScriptedDatabase server = bench.server;
+    private final Connection connection = bench.connection();
+
+    BranchEndingTest() throws SQLException {}
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    /** PREPARE refuses what has notified; a commit would deliver it before the decision. */
+    @Test
+    void whatMayHaveNotifiedAndNothingElseIsPreparedForATrial() throws SQLException {
+        DatabaseIdentity here = new DatabaseIdentity("server", 1);
+        SlotGate slots = bench.bank.resource().slots();
+        slots.look(here, List::<String>of, gids -> new SlotGate.Seen(5, gids));
+        update(connection, "select pg_notify('news', 'a')");
+
+        connection.commit();
+
+        assertThat(bench.hasSent(PREPARE)).isTrue();
+        assertThat(server.sent().get(server.sent().size() - 1)).startsWith("rollback prepared");
+        assertThat(slots.isQuiet(here)).isTrue();
+    }
+
+    @Test
+    void whatHasNotifiedIsRefused() throws SQLException {
+        server.fails(PREPARE, "0A000");
+        update(connection, "select pg_notify('news', 'a')");
+
+        assertThatThrownBy(connection::commit).isInstanceOf(BranchRefusedException.class);
+
+        assertThat(server.sent()).endsWith("rollback");
+    }
+
+    @Test
+    void whatWasNotCountedIsAskedFor() throws SQLException {
+        server.says("pg_current_xact_id_if_assigned", "77");
+        update(connection, "call writes()");
+
+        connection.commit();
+
+        assertThat(server.sent()).contains(ASSIGNED);
+        assertThat(bench.hasSent(PREPARE)).isTrue();
+    }
+
+    @Test
+    void whatHasWrittenNothingIsCommittedPlainly() throws SQLException {
+        server.says("pg_current_xact_id_if_assigned", null);
+        update(connection, "call reads()");
+
+        connection.commit();
+
+        assertThat(server.sent()).endsWith(ASSIGNED, "commit");
+    }
+
+    /** Nobody has seen what was done there. */
+    @Test
+    void whoHadTheDriversOwnConnectionAndLeftNothingOpenMayHaveCommittedThere() throws SQLException {
+        connection.unwrap(BaseConnection.class);
+
+        assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
+
+        assertThat(bench.book.rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void whatWasEndedOnTheDriversOwnConnectionDoomsTheWhole() throws SQLException {
+        update(connection, INSERT);
+        connection.unwrap(BaseConnection.class).commit();
+
+        assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
+
+        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.hasSent(PREPARE)).isFalse();
+    }
+
+    @Test
+    void whatHasNoTimeLeftIsRolledBack() throws SQLException {
+        update(connection, INSERT);
+        bench.nanos.addAndGet(ScriptedBench.TIME.toNanos());
+
+        assertThatThrownBy(connection::commit).hasMessageContaining("it timed out");
+
+        assertThat(server.sent()).endsWith("rollback");
+    }
+
+    @Test
+    void aPrepareWhoseAnswerIsLostIsLookedFor() throws SQLException {
+        server.fails(PREPARE, "08006");
+        update(connection, INSERT);
+
+        assertThatThrownBy(connection::commit).isInstanceOf(SQLException.class);
+
+        assertThat(bench.hasSent("pg_prepared_xacts p")).isTrue();
+    }
+
+    @Test
+    void whatTheApplicationHasSetForItsWaitsHoldsForPrepareToo() throws SQLException {
+        update(connection, "set local lock_timeout = '3s'");
+        update(connection, INSERT);
+
+        connection.commit();
+
+        assertThat(bench.hasSent("select pg_catalog.set_config('lock_timeout', '10000ms', true) where"))
+                .isTrue();
+    }
+
+    @Test
+    void otherwiseItWaitsAsLongAsABranchMay() throws SQLException {
+        update(connection, INSERT);
+
+        connection.commit();
+
+        assertThat(bench.hasSent("set local lock_timeout = '10000ms'; set constraints"))
+                .isTrue();
+    }
+
+    @Test
+    void aFullServerRefusesWithARemedy() throws SQLException {
+        server.fails(PREPARE, "53200");
+        update(connection, INSERT);
+
+        assertThatThrownBy(connection::commit)
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("no slot left for another prepared transaction");
+    }
+
+    @Test
+    void whatIsPreparedIsRememberedAndKeepsItsSlot() throws SQLException {
+        DatabaseIdentity here = new DatabaseIdentity("server", 1);
+        SlotGate slots = bench.bank.resource().slots();
+        slots.look(here, List::<String>of, gids -> new SlotGate.Seen(5, gids));
+        update(connection, INSERT);
+
+        connection.commit();
+
+        BranchKey key = new BranchKey(ScriptedBench.ID, bench.book.prepared().get(0));
+        assertThat(bench.bank.resource().remembers(key)).isTrue();
+        assertThat(slots.isQuiet(here)).isFalse();
+        bench.bank.resource().carryOut(Order.COMMIT, key);
+        assertThat(slots.isQuiet(here)).isTrue();
+    }
+
+    /** A prepared transaction belongs to whoever prepares it. */
+    @Test
+    void theRoleIsPutBackBeforeItIsPrepared() throws SQLException {
+        update(connection, INSERT);
+
+        connection.commit();
+
+        assertThat(bench.hasSent("set local role none; ")).isTrue();
+        assertThat(bench.hasSent("session authorization"))
+                .as("the server reports that it is who it was")
+                .isFalse();
+    }
+
+    @Test
+    void aQueryThatHasWrittenIsNotTakenForAReaderAgain() throws SQLException {
+        server.fails("no reader, but transaction", "22P02");
+        update(connection, "select writes()");
+        connection.commit();
+        assertThat(server.sent())
+                .contains("rollback to savepoint concordat_reader; release savepoint concordat_reader");
+        server.sent().clear();
+        server.says("pg_current_xact_id_if_assigned", "77");
+
+        update(connection, "select writes()");
+        connection.commit();
+
+        assertThat(server.sent()).contains(ASSIGNED);
+        assertThat(bench.hasSent("no reader, but transaction")).isFalse();
+    }
+
+    @Test
+    void whatWasNeverExecutedIsNoWork() throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.addBatch(INSERT);
+        }
+
+        connection.commit();
+
+        assertThat(bench.hasSent(PREPARE)).isFalse();
+        assertThat(bench.book.prepared()).isEmpty();
+    }
+
+    /** Its name says in which database it is; the caller, who has aborted it, knew it by a shorter one. */
+    @Test
+    void workThatComesAfterItsAbortIsRefusedWhereSeveralDatabasesTakePart() throws SQLException {
+        ScriptedDatabase stock =
+                new ScriptedDatabase("app").says("to_regclass", "public").leadsTo(2, "app", false);
+        ParticipatingDatabase second = ParticipatingDatabase.behind(
+                "stock",
+                stock,
+                bench.databases.introductions(),
+                phaseTwo -> new PostgresBranchResource(
+                        phaseTwo,
+                        Bench.OWNER,
+                        new JdbcFenceJournal(phaseTwo, Bench.OWNER, Duration.ofMillis(200)),
+                        bench.callbacks),
+                transaction -> null);
+        bench.databases.add(second);
+        second.introduce();
+        bench.isCalled("4");
+        update(connection, INSERT);
+        server.answers("select kind", "kind", new Object[] {"tombstone"});
+
+        assertThatThrownBy(connection::commit).hasMessageContaining("this work came too late");
+
+        assertThat(bench.hasSent(PREPARE)).isFalse();
+    }
+
+    /** Each under its own name, which has the time that was left. */
+    private void hasPrepared(String... branches) {
+        server.answers(
+                "pg_prepared_xacts p",
+                "gid,owner,self,ours,ours_as_member,age",
+                Arrays.stream(branches)
+                        .map(name -> new BranchKey(ScriptedBench.ID, new BranchId(name)))
+                        .map(key -> new Gid(Bench.OWNER, key, ScriptedBench.TIME).format())
+                        .map(gid -> new Object[] {gid, "app", "app", true, true, 5L})
+                        .toArray(Object[][]::new));
+    }
+
+    @Test
+    void whatWasPreparedAlthoughTheAnswerWasLostCounts(CapturedOutput output) throws SQLException {
+        update(connection, INSERT);
+        server.fails(PREPARE, "08006");
+        hasPrepared("1", "0", "0.1");
+
+        connection.commit();
+
+        BranchId prepared = bench.book.prepared().get(0);
+        verify(bench.callbacks).defer(new BranchKey(ScriptedBench.ID, prepared));
+        assertThat(output).contains("The response to PREPARE was lost, but the branch is prepared");
+    }
+
+    @Test
+    void anAnswerThatCameIsNotSaidToBeLost(CapturedOutput output) throws SQLException {
+        update(connection, INSERT);
+
+        connection.commit();
+
+        assertThat(output).doesNotContain("The response to PREPARE was lost");
+    }
+
+    /** It is there, but nobody sees it before the outcome. */
+    @Test
+    void whoRollsBackAfterMeetingRowsOfItsOwnTransactionIsToldWhere() throws SQLException {
+        update(connection, INSERT);
+        connection.commit();
+        server.answers("with locks as materialized", "gid,tables", new Object[] {"concordat:c:t:1:bank:5", "note"});
+        update(connection, INSERT);
+
+        connection.rollback();
+
+        assertThat(BranchScope.current().orElseThrow().hint()).get().asString().contains("has used note");
+    }
+
+    @Test
+    void whatIsRefusedIsMissingInTheWhole() throws SQLException {
+        server.fails(PREPARE, "42710");
+        update(connection, INSERT);
+        assertThatThrownBy(connection::commit).isInstanceOf(BranchRefusedException.class);
+
+        bench.book.seal();
+
+        assertThat(bench.book.rollbackOnly())
+                .get()
+                .extracting(AbortCause::reason)
+                .isEqualTo("vote-refused");
+    }
+}

@@ -1,0 +1,142 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.fence.FenceTable;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A service uses a database and a physical copy of it, which has the same system identifier and oid. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ClonedDatabaseIT {
+
+    private static final Duration BOUND = Duration.ofSeconds(30);
+
+    private final LocalPostgres server = LocalPostgres.start();
+    private final Database database = server.createDatabase();
+    private final Bench original = new Bench(database);
+    private LocalPostgres cloneServer;
+    private Bench clone;
+    private PooledService service;
+
+    @BeforeAll
+    void start() {
+        original.execute("create table note (text text primary key)");
+        cloneServer = server.startClone();
+        clone = new Bench(cloneServer.copyOf(database));
+        service = new PooledService(Map.of("a", database, "aAgain", database, "b", cloneServer.copyOf(database)));
+    }
+
+    @AfterAll
+    void stop() {
+        service.close();
+        cloneServer.close();
+        server.close();
+    }
+
+    private static String insert(String text) {
+        return "insert into note values ('" + text + "')";
+    }
+
+    @Test
+    void commitsInBothUnderDifferentTags() {
+        List<BranchKey> branches = service.call(insert("both"), "a", "b");
+
+        assertThat(branches).hasSize(2).allMatch(key -> key.branch().value().matches("1\\.d\\w{5}"));
+        assertThat(branches).allMatch(key -> service.send(Order.COMMIT, key) == CommitResult.DONE);
+        assertThat(original.notes()).contains("both");
+        assertThat(clone.notes()).contains("both");
+    }
+
+    @Test
+    void abortsInBoth() {
+        List<BranchKey> branches = service.call(insert("neither"), "aAgain", "b");
+
+        assertThat(branches).hasSize(2).allMatch(key -> service.send(Order.ABORT, key) == AbortResult.DONE);
+        assertThat(original.prepared()).isEmpty();
+        assertThat(clone.prepared()).isEmpty();
+        assertThat(clone.notes()).doesNotContain("neither");
+    }
+
+    @Test
+    void healthShowsEachServerOnce() {
+        assertThat(service.health().getDetails().keySet())
+                .filteredOn(List.of("a", "aAgain", "b")::contains)
+                .hasSize(2)
+                .contains("b");
+    }
+
+    /** Released versions use no tag, or one that both copies share. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void recoversWhatAReleasedVersionPreparedInTheClone(boolean tagged) throws SQLException {
+        BranchKey key = PooledService.newKey(tagged ? "1." + originTag() : "1");
+        clone.execute("begin; " + insert("released " + tagged) + "; "
+                + new FenceTable("public").insertWork(Bench.OWNER, key) + "; prepare transaction '"
+                + new Gid(Bench.OWNER, key, BOUND).format() + "'");
+
+        await().atMost(BOUND).untilAsserted(() -> {
+            service.health();
+            assertThat(service.resource().inDoubt())
+                    .extracting(InDoubtBranch::branch)
+                    .containsExactly(key);
+        });
+        assertThat(service.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);
+        assertThat(clone.notes()).contains("released " + tagged);
+    }
+
+    private String originTag() throws SQLException {
+        try (Connection connection = database.connect()) {
+            return new ConnectionMetadataCache().of(connection).database().tag();
+        }
+    }
+
+    @Test
+    void finishesAndBeginsBranchesAfterTheCloneRestarts() {
+        BranchKey before = service.call(insert("before"), "b").get(0);
+
+        cloneServer.stop();
+        cloneServer.restart();
+
+        BranchKey after = await().atMost(BOUND)
+                .ignoreExceptions()
+                .until(() -> service.call(insert("after"), "b"), branches -> branches.size() == 1)
+                .get(0);
+        for (BranchKey key : List.of(before, after)) {
+            Object result = await().atMost(BOUND)
+                    .ignoreExceptions()
+                    .until(() -> service.send(Order.COMMIT, key), answer -> answer != CommitResult.RETRY);
+            assertThat(result).isEqualTo(CommitResult.DONE);
+        }
+        assertThat(clone.notes()).contains("before", "after");
+    }
+
+    @Test
+    void refusesABranchInACloneThatPhaseTwoDoesNotReach() {
+        Bench misdirected = new Bench(cloneServer.copyOf(database), original.plain());
+
+        assertThatThrownBy(() -> misdirected.inBranch(connection -> Bench.execute(connection, insert("lost"))))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("only a copy of it");
+    }
+}

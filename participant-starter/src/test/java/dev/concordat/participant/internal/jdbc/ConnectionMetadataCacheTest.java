@@ -1,0 +1,83 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.junit.jupiter.api.Test;
+
+/** How a connection is asked where it leads, without anything in its way. */
+class ConnectionMetadataCacheTest {
+
+    private static final String ALLOWED = "has_function_privilege";
+
+    private final ScriptedDatabase server = new ScriptedDatabase("app").leadsTo(1, "app", false);
+    private final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
+    private final Connection connection = server.getConnection();
+
+    @Test
+    void itIsAskedOnceInItsLifeAndOutsideOfAnyTransaction() throws SQLException {
+        connection.setAutoCommit(false);
+
+        assertThat(introductions.of(connection).name()).isEqualTo("db1");
+        introductions.of(connection);
+
+        assertThat(server.sent()).hasSize(1);
+        assertThat(connection.getAutoCommit()).isFalse();
+        connection.commit();
+        assertThat(server.sent()).as("no transaction was begun").hasSize(1);
+    }
+
+    @Test
+    void whereTheServersIdentifierIsNotToldItsStartIs() throws SQLException {
+        server.fails("pg_control_system", "42501");
+
+        introductions.of(connection);
+
+        assertThat(server.sent()).hasSize(2).last().asString().contains("pg_postmaster_start_time");
+    }
+
+    @Test
+    void anyOtherFailureIsOne() {
+        server.fails("pg_control_system", "08006");
+
+        assertThatThrownBy(() -> introductions.of(connection)).isInstanceOf(SQLException.class);
+    }
+
+    /** A question that fails would fail it. */
+    @Test
+    void insideOfATransactionNothingIsAskedThatMayNotBeAnswered() throws SQLException {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("select 1");
+        }
+        server.says(ALLOWED, false);
+
+        introductions.of(connection);
+
+        assertThat(server.sent()).last().asString().contains("pg_postmaster_start_time");
+        assertThat(server.sent()).noneMatch(sql -> sql.contains("from pg_catalog.pg_control_system())"));
+    }
+
+    @Test
+    void whereItMayBeAskedItIsThereToo() throws SQLException {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.execute("select 1");
+        }
+        server.says(ALLOWED, true);
+
+        introductions.of(connection);
+
+        assertThat(server.sent()).last().asString().contains("from pg_catalog.pg_control_system())");
+    }
+
+    @Test
+    void whoDoesNotSayIsNoDatabase() {
+        assertThatThrownBy(() -> introductions.of(new ScriptedDatabase("app").getConnection()))
+                .hasMessageContaining("did not return the identity of the database");
+    }
+}

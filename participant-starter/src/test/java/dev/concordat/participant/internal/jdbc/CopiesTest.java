@@ -1,0 +1,100 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Routing of commits and aborts among standbys, clones and restarted servers. */
+class CopiesTest extends TwoDatabases {
+
+    private static final String ORIGIN_TAG = new DatabaseIdentity("server", 1).tag();
+
+    private Object send(Order order, BranchKey key) {
+        return databases.carryOut(order, key).result();
+    }
+
+    @Test
+    void theOriginTagIsThatOfReleasedVersions() {
+        assertThat(new DatabaseIdentity("7000000000000000001", 16384, 5).tag()).isEqualTo("d5d1l3");
+    }
+
+    @Test
+    void twoRolesOfARestartedServerAreNotTakenForTwoExecutions() throws SQLException {
+        ScriptedDatabase reports = server(1, "reports", false);
+        add("orders", orders);
+        ParticipatingDatabase second = add("reports", reports);
+        for (ScriptedDatabase role : new ScriptedDatabase[] {orders, reports}) {
+            role.startedAt(5).leadsTo(1, "app", false).answers("select kind", "kind", new Object[] {"work"});
+        }
+        second.introduce();
+
+        assertThat(send(Order.COMMIT, key("1"))).isEqualTo(CommitResult.DONE);
+    }
+
+    @Test
+    void aPrimaryThatBecameAStandbyGivesNoFinalAnswer() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        orders.answers("select kind", "kind", new Object[] {"tombstone"});
+        stock.answers("select kind", "kind", new Object[] {"tombstone"});
+        stock.startedAt(5).leadsTo(2, "app", true);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(send(Order.COMMIT, key("1"))).isEqualTo(CommitResult.RETRY);
+            assertThat(send(Order.ABORT, key("1"))).isEqualTo(AbortResult.RETRY);
+        }
+    }
+
+    @Test
+    void aStandbyOfAnotherDatabaseHoldsUpOnlyWhatMayBeThere() throws SQLException {
+        add("orders", orders);
+        add("reports", server(2, "app", true));
+        orders.answers("select kind", "kind", new Object[] {"tombstone"});
+
+        assertThat(send(Order.ABORT, key("1"))).isEqualTo(AbortResult.DONE);
+        assertThat(send(Order.COMMIT, key("1"))).isEqualTo(CommitResult.RETRY);
+        assertThat(send(Order.COMMIT, key("1." + ORIGIN_TAG))).isEqualTo(CommitResult.HAZARD);
+        assertThat(send(Order.COMMIT, key("1." + new DatabaseIdentity("server", 2).tag())))
+                .isEqualTo(CommitResult.RETRY);
+    }
+
+    @Test
+    void aReplicaHoldsUpNothing() throws SQLException {
+        add("orders", orders);
+        add("replica", new ScriptedDatabase("app").startedAt(5).leadsTo(1, "app", true));
+
+        assertThat(send(Order.COMMIT, key("1"))).isEqualTo(CommitResult.HAZARD);
+        assertThat(send(Order.COMMIT, key("1." + ORIGIN_TAG))).isEqualTo(CommitResult.HAZARD);
+    }
+
+    @Test
+    void aDatabaseThatWasNeverReachedMayBeTheCloneWithTheBranch() throws SQLException {
+        add("orders", orders);
+        assertThatThrownBy(() -> add("stock", stock.fails(WHO, "08006"))).isInstanceOf(SQLException.class);
+
+        assertThat(send(Order.COMMIT, key("1." + ORIGIN_TAG))).isEqualTo(CommitResult.RETRY);
+    }
+
+    @Test
+    void evidenceFromTwoServersIsNoVote() throws SQLException {
+        ParticipatingDatabase database = add("orders", orders);
+        Gid gid = new Gid(Bench.OWNER, key("1"), Duration.ZERO);
+        orders.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
+            gid.format(), "app", "app", true, true, 5L
+        });
+        orders.startedAt(5).leadsTo(1, "app", false);
+        orders.startedAt(0).leadsTo(1, "app", false).once();
+
+        assertThat(database.resource().isPrepared(gid)).isFalse();
+        assertThat(database.resource().isPrepared(gid)).isTrue();
+    }
+}

@@ -1,0 +1,214 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Which of several databases an order goes to, and what comes of it while one is away. */
+@ExtendWith(OutputCaptureExtension.class)
+class DatabaseOrdersTest extends TwoDatabases {
+
+    private static void hasCommitted(ScriptedDatabase server) {
+        server.answers(
+                "select kind", "kind", new Object[] {FenceKind.WORK.name().toLowerCase(Locale.ROOT)});
+    }
+
+    @Test
+    void anOrderGoesToTheDatabaseThatItsBranchIsNamedAfter() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        hasCommitted(stock);
+        BranchKey named = key("1." + new DatabaseIdentity("server", 2).tag());
+        orders.sent().clear();
+
+        assertThat(databases.carryOut(Order.COMMIT, named).result()).isEqualTo(CommitResult.DONE);
+
+        assertThat(orders.sent()).isEmpty();
+        assertThat(databases.lane(named)).isEqualTo("stock");
+        assertThat(databases.lane(key("1"))).isEqualTo("several");
+    }
+
+    @Test
+    void aBranchWithoutSuchANameIsLookedForInAll() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.HAZARD);
+
+        hasCommitted(stock);
+
+        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.DONE);
+    }
+
+    @Test
+    void whereOneOfThemIsAwayNobodyKnowsYet() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        stock.fails(WHO, "08006");
+
+        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(databases.inDoubt()).isEmpty();
+    }
+
+    private static void hasPrepared(ScriptedDatabase server, String role, BranchKey key) {
+        server.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
+            new Gid(Bench.OWNER, key, Duration.ZERO).format(), role, role, true, true, 5_000L
+        });
+    }
+
+    private static boolean hasSent(ScriptedDatabase server, String piece) {
+        return server.sent().stream().anyMatch(sql -> sql.startsWith(piece));
+    }
+
+    /** Each of them may end only what is its own. */
+    @Test
+    void ofTwoRolesInOneDatabaseTheOwnerOfTheBranchIsOrdered() throws SQLException {
+        ScriptedDatabase reports = server(1, "reports", false);
+        add("orders", orders);
+        add("reports", reports);
+        hasPrepared(orders, "reports", key("1"));
+        hasPrepared(reports, "reports", key("1"));
+
+        databases.carryOut(Order.COMMIT, key("1"));
+
+        assertThat(hasSent(reports, "commit prepared")).isTrue();
+        assertThat(hasSent(orders, "commit prepared")).isFalse();
+    }
+
+    @Test
+    void whereTheFirstOfTwoRolesIsAwayTheOtherIsAsked() throws SQLException {
+        ScriptedDatabase reports = server(1, "reports", false);
+        add("orders", orders);
+        add("reports", reports);
+        hasPrepared(reports, "reports", key("1"));
+        orders.fails(WHO, "08006");
+
+        databases.carryOut(Order.COMMIT, key("1"));
+
+        assertThat(hasSent(reports, "commit prepared")).isTrue();
+    }
+
+    @Test
+    void anAbortGoesToAllAndComesAgainWhileOneIsAway() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        orders.says("insert into", 1);
+        stock.fails(WHO, "08006");
+
+        assertThat(databases.carryOut(Order.ABORT, key("1")).result()).isEqualTo(AbortResult.RETRY);
+
+        assertThat(hasSent(orders, "insert into")).isTrue();
+    }
+
+    @Test
+    void aVoteThatNobodyKnowsIsNoAnswerWhileOneIsAway() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        stock.fails(WHO, "08006");
+
+        assertThatThrownBy(() -> databases.carryOut(Order.PREPARE, key("1"))).hasMessageContaining("unreachable");
+    }
+
+    @Test
+    void whatIsWithdrawnGoesToWhoHasPreparedIt() throws SQLException {
+        add("orders", orders);
+        ParticipatingDatabase second = add("stock", stock);
+        assertThatThrownBy(() -> databases.withdraw(key("1"))).hasMessageContaining("is no longer known");
+        second.resource().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
+
+        databases.withdraw(key("1"));
+
+        assertThat(hasSent(stock, "rollback prepared")).isTrue();
+        assertThat(hasSent(orders, "rollback prepared")).isFalse();
+    }
+
+    @Test
+    void whereThereIsOneDatabaseWhatIsWithdrawnWasThere() throws SQLException {
+        add("orders", orders);
+        hasPrepared(orders, "app", key("1"));
+        orders.once();
+
+        databases.withdraw(key("1"));
+
+        assertThat(hasSent(orders, "rollback prepared")).isTrue();
+    }
+
+    @Test
+    void whoHasPreparedABranchIsAskedFirst() throws SQLException {
+        add("orders", orders);
+        ParticipatingDatabase second = add("stock", stock);
+        second.resource().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
+        orders.sent().clear();
+
+        databases.carryOut(Order.COMMIT, key("1"));
+
+        assertThat(hasSent(stock, "commit prepared")).isTrue();
+        assertThat(orders.sent()).isEmpty();
+    }
+
+    private static long count(CapturedOutput output, String text) {
+        return output.getAll().lines().filter(line -> line.contains(text)).count();
+    }
+
+    @Test
+    void aDatabaseIsSaidToBeAwayOnceAndToBeBackOnce(CapturedOutput output) throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        stock.fails(WHO, "08006");
+        databases.inDoubt();
+        databases.carryOut(Order.COMMIT, key("1"));
+        databases.carryOut(Order.ABORT, key("1"));
+        assertThat(count(output, "A database is unreachable, dataSource=stock")).isOne();
+
+        stock.leadsTo(2, "app", false);
+        databases.carryOut(Order.COMMIT, key("1"));
+        stock.fails(WHO, "08006");
+        databases.carryOut(Order.COMMIT, key("1"));
+        assertThat(count(output, "A database is unreachable, dataSource=stock")).isEqualTo(2);
+
+        stock.leadsTo(2, "app", false);
+        databases.inDoubt();
+        stock.fails(WHO, "08006");
+        databases.inDoubt();
+        assertThat(count(output, "A database is unreachable, dataSource=stock")).isEqualTo(3);
+    }
+
+    @Test
+    void whereAllHaveAnsweredAnAbortIsDone() throws SQLException {
+        add("orders", orders);
+        add("stock", stock);
+        orders.answers("select kind", "kind", new Object[] {"tombstone"});
+        stock.answers("select kind", "kind", new Object[] {"tombstone"});
+
+        assertThat(databases.carryOut(Order.ABORT, key("1")).result()).isEqualTo(AbortResult.DONE);
+    }
+
+    @Test
+    void aCommitWaitsForTheDatabaseThatIsNotMadeYet() throws SQLException {
+        add("orders", orders);
+        databases.expect("tenant");
+        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(databases
+                        .carryOut(Order.COMMIT, key("1." + new DatabaseIdentity("server", 1).tag()))
+                        .result())
+                .as("its name says that it is here")
+                .isEqualTo(CommitResult.HAZARD);
+
+        databases.isMade("tenant");
+
+        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.HAZARD);
+    }
+}

@@ -1,0 +1,79 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Whatever a connection is told goes to the one behind it, and comes back with its answer. */
+class DelegatingConnectionTest {
+
+    private final List<String> told = new ArrayList<>();
+
+    private static @Nullable Object answer(Class<?> type, boolean yes) {
+        if (type == boolean.class) {
+            return yes;
+        }
+        if (type == int.class) {
+            return 7;
+        }
+        if (type == String.class) {
+            return "answer";
+        }
+        return type == void.class || type.isArray() || Modifier.isFinal(type.getModifiers()) ? null : mock(type);
+    }
+
+    /** In an order that is the same in each JVM, so that one of them can be run alone. */
+    static Stream<Arguments> methods() {
+        return Arrays.stream(DelegatingConnection.class.getDeclaredMethods())
+                .filter(method -> Modifier.isPublic(method.getModifiers()))
+                .filter(method -> !List.of("unwrap", "isWrapperFor").contains(method.getName()))
+                .sorted(Comparator.comparing(Method::toString))
+                .flatMap(method -> Stream.of(true, false).map(yes -> Arguments.of(method, yes)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("methods")
+    void isPassedOn(Method method, boolean yes) throws Exception {
+        Object answer = answer(method.getReturnType(), yes);
+        Connection behind = mock(Connection.class, call -> {
+            told.add(call.getMethod().getName());
+            return answer;
+        });
+        Object[] arguments = Arrays.stream(method.getParameterTypes())
+                .map(type -> answer(type, yes))
+                .toArray();
+
+        assertThat(method.invoke(new KeptOpen(behind), arguments)).isEqualTo(answer);
+
+        assertThat(told).containsExactly(method.getName());
+    }
+
+    @Test
+    void itIsUnwrappedToItselfBeforeWhatIsBehind() throws SQLException {
+        Connection behind = mock();
+        when(behind.isWrapperFor(String.class)).thenReturn(true);
+        when(behind.unwrap(String.class)).thenReturn("behind");
+        Connection connection = new KeptOpen(behind);
+
+        assertThat(connection.isWrapperFor(KeptOpen.class)).isTrue();
+        assertThat(connection.unwrap(KeptOpen.class)).isSameAs(connection);
+        assertThat(connection.isWrapperFor(String.class)).isTrue();
+        assertThat(connection.unwrap(String.class)).isEqualTo("behind");
+        assertThat(connection.isWrapperFor(Integer.class)).isFalse();
+    }
+}

@@ -1,0 +1,256 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.Mockito.mock;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.PrepareMode;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.postgresql.core.BaseConnection;
+
+/** What a connection sends for a local transaction inside of a global one, and what it does not let through. */
+class EnlistingConnectionTest {
+
+    private static final String PREPARE = "prepare transaction";
+
+    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
+    private final ScriptedDatabase server = bench.server;
+    private final Connection connection = bench.connection();
+
+    EnlistingConnectionTest() throws SQLException {}
+
+    @AfterEach
+    void unbind() {
+        bench.close();
+    }
+
+    private void update(String sql) throws SQLException {
+        ScriptedBench.update(connection, sql);
+    }
+
+    private boolean hasPrepared() {
+        return bench.hasSent(PREPARE);
+    }
+
+    @Test
+    void whatWasWrittenIsPreparedInsteadOfCommitted() throws SQLException {
+        update(INSERT);
+        assertThat(hasPrepared()).isFalse();
+
+        connection.commit();
+
+        assertThat(hasPrepared()).isTrue();
+        assertThat(server.sent()).doesNotContain("commit");
+        assertThat(bench.book.rollbackOnly()).isEmpty();
+    }
+
+    @Test
+    void whatOnlyReadIsCommittedAtOnce() throws SQLException {
+        update("select 1");
+
+        connection.commit();
+
+        assertThat(server.sent().get(server.sent().size() - 1)).endsWith("; commit");
+        assertThat(hasPrepared()).isFalse();
+    }
+
+    @Test
+    void whatWroteByTheServersWordAloneIsPreparedToo() throws SQLException {
+        server.fails("no reader, but transaction", "22P02");
+        update("select writes()");
+
+        connection.commit();
+
+        assertThat(hasPrepared()).isTrue();
+    }
+
+    @Test
+    void aBatchThatWroteIsPrepared() throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(INSERT)) {
+            statement.addBatch();
+            statement.executeBatch();
+        }
+
+        connection.commit();
+
+        assertThat(hasPrepared()).isTrue();
+    }
+
+    @Test
+    void whatIsRolledBackOrClosedIsNotPrepared() throws SQLException {
+        update(INSERT);
+        connection.rollback();
+        assertThat(server.sent()).endsWith("rollback");
+
+        update(INSERT);
+        connection.close();
+
+        assertThat(server.sent()).endsWith("rollback");
+        assertThat(hasPrepared()).isFalse();
+    }
+
+    @Test
+    void outsideOfAGlobalTransactionNothingIsAdded() throws SQLException {
+        bench.outside();
+
+        update(INSERT);
+        connection.commit();
+
+        assertThat(server.sent()).containsExactly(INSERT, "commit");
+    }
+
+    @Test
+    void outsideOfALocalTransactionTheServerLetsNothingBeWritten() throws SQLException {
+        connection.setAutoCommit(true);
+        server.fails("insert into note", "25006");
+
+        assertThatThrownBy(() -> update(INSERT))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("@Transactional");
+
+        assertThat(server.sent()).containsSubsequence("set default_transaction_read_only = on", INSERT);
+        connection.close();
+        assertThat(server.sent()).endsWith("set default_transaction_read_only = off");
+    }
+
+    @Test
+    void nobodySwitchesThatOff() throws SQLException {
+        connection.setAutoCommit(true);
+
+        assertThatThrownBy(() -> update("set default_transaction_read_only = off"))
+                .isInstanceOf(BranchRefusedException.class);
+
+        assertThat(server.sent()).isEmpty();
+    }
+
+    @Test
+    void aTransactionIsNotEndedBySql() throws SQLException {
+        update(INSERT);
+
+        assertThatThrownBy(() -> update("commit")).isInstanceOf(BranchRefusedException.class);
+
+        assertThat(server.sent()).doesNotContain("commit");
+    }
+
+    @Test
+    void oneThatWasEndedNeverthelessDoomsTheWhole() throws SQLException {
+        server.endsTransactionBy("call ends()");
+        update(INSERT);
+
+        assertThatThrownBy(() -> update("call ends()"))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("may be committed");
+
+        assertThat(bench.book.rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void whatCannotBePreparedIsRolledBackAndExplained() throws SQLException {
+        server.fails(PREPARE, "42710");
+        update(INSERT);
+
+        assertThatThrownBy(connection::commit)
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("another execution of this call");
+
+        assertThat(server.sent()).endsWith("rollback");
+    }
+
+    @Test
+    void withoutTimeNoBranchBegins() {
+        bench.timeLeft(Duration.ZERO);
+
+        assertThatThrownBy(() -> update(INSERT)).hasMessageContaining("it has timed out");
+
+        assertThat(server.sent()).isEmpty();
+    }
+
+    @Test
+    void aStatementOfAnotherTransactionIsNotMadePartOfThisOne() throws SQLException {
+        update(INSERT);
+        bench.outside();
+
+        assertThatThrownBy(() -> update(INSERT)).hasMessageContaining("from outside this transaction");
+    }
+
+    @Test
+    void whatHappensOnTheDriversOwnConnectionIsAskedForAtTheEnd() throws SQLException {
+        server.says("pg_current_xact_id_if_assigned", "77");
+        try (Statement unseen = connection.unwrap(BaseConnection.class).createStatement()) {
+            unseen.executeUpdate(INSERT);
+        }
+
+        connection.commit();
+
+        assertThat(hasPrepared()).isTrue();
+    }
+
+    @Test
+    void whoAsksForTheConnectionGetsTheOneThatTakesPart() throws SQLException {
+        assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
+        assertThat(connection.getMetaData().getUserName()).isEqualTo("app");
+        try (Statement statement = connection.createStatement()) {
+            assertThat(statement.getConnection()).isSameAs(connection);
+            assertThat(List.of(connection.createStatement(), statement).indexOf(statement))
+                    .isOne();
+        }
+    }
+
+    @Test
+    void aSavepointIsTheApplicationsOwn() throws SQLException {
+        update(INSERT);
+        Savepoint savepoint = connection.setSavepoint("mine");
+
+        connection.rollback(savepoint);
+        connection.commit();
+
+        assertThat(server.sent()).contains("rollback to a savepoint");
+        assertThat(hasPrepared()).isTrue();
+    }
+
+    @Test
+    void afterItWasEndedOnTheDriversOwnConnectionNothingMoreIsDoneInIt() throws SQLException {
+        update(INSERT);
+        connection.unwrap(BaseConnection.class).commit();
+        server.sent().clear();
+
+        assertThatThrownBy(() -> update(INSERT)).hasMessageContaining("was ended by SQL");
+
+        assertThat(server.sent()).isEmpty();
+    }
+
+    @Test
+    void aDataSourceThatHandsOutEnlistingConnectionsIsKnownAndNotWrappedTwice() throws SQLException {
+        assertThat(EnlistingDataSource.handsOutEnlisting(bench.dataSource)).isTrue();
+        assertThat(EnlistingDataSource.handsOutEnlisting(server)).isFalse();
+        EnlistingDataSource twice = new EnlistingDataSource(bench.dataSource, mock());
+
+        assertThat(twice.getConnection().unwrap(EnlistingConnection.class).delegate())
+                .isNotInstanceOf(EnlistingConnection.class);
+    }
+
+    @Test
+    void whoRolledBackMustRepeatItsWorkForTheWholeToCommit() throws SQLException {
+        update(INSERT);
+
+        connection.rollback();
+
+        bench.book.seal();
+        assertThat(bench.book.rollbackOnly())
+                .get()
+                .extracting(AbortCause::reason)
+                .isEqualTo("rolled-back");
+    }
+}

@@ -1,0 +1,268 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.ID;
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.PrepareMode;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Savepoint;
+import java.sql.Statement;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.postgresql.core.BaseConnection;
+
+/** What becomes of the application's connection when its local transaction stays open for later ones. */
+class EnlistingConversationTest {
+
+    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_REQUEST);
+    private final ScriptedDatabase server = bench.server;
+    private final Connection connection = bench.connection();
+
+    EnlistingConversationTest() throws SQLException {}
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    private static void update(Connection on) throws SQLException {
+        ScriptedBench.update(on, INSERT);
+    }
+
+    /** Another connection of the application, with its local transaction. */
+    private Connection another() throws SQLException {
+        Connection another = bench.dataSource.getConnection();
+        another.setAutoCommit(false);
+        return another;
+    }
+
+    @Test
+    void aCommitEndsNothingAtTheServer() throws SQLException {
+        update(connection);
+
+        connection.commit();
+
+        assertThat(bench.held.holds(ID)).isTrue();
+        assertThat(server.sent()).endsWith(INSERT);
+    }
+
+    @Test
+    void theNextLocalTransactionGoesOnBehindASavepoint() throws SQLException {
+        update(connection);
+        connection.commit();
+
+        update(connection);
+
+        assertThat(server.sent()).endsWith("savepoint concordat_1", INSERT);
+    }
+
+    @Test
+    void aStatementThatWasMadeOnAnotherConnectionIsRefused() throws SQLException {
+        update(connection);
+        connection.commit();
+        Connection other = bench.dataSource.getConnection();
+        PreparedStatement kept = other.prepareStatement(INSERT);
+        other.setAutoCommit(false);
+
+        assertThatThrownBy(kept::executeUpdate)
+                .hasMessageContaining("Create the statement again in each local transaction");
+    }
+
+    @Test
+    void whatIsHeldOpenIsNotEndedBySql() throws SQLException {
+        update(connection);
+
+        assertThatThrownBy(() -> ScriptedBench.update(connection, "commit")).isInstanceOf(BranchRefusedException.class);
+
+        assertThat(server.sent()).doesNotContain("commit");
+    }
+
+    @Test
+    void theSchemaStaysAsItIs() throws SQLException {
+        update(connection);
+
+        assertThatThrownBy(() -> connection.setSchema("tenant"))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("Use SET LOCAL search_path");
+    }
+
+    @Test
+    void whoExpectsAnotherSchemaOrCatalogDoesNotJoin() throws SQLException {
+        update(connection);
+        connection.commit();
+        Connection tenant = another();
+        tenant.setSchema("tenant");
+        Connection catalogue = another();
+        catalogue.setCatalog("other");
+
+        assertThatThrownBy(() -> update(tenant)).hasMessageContaining("schema tenant");
+        assertThatThrownBy(() -> update(catalogue)).hasMessageContaining("SET by SQL");
+    }
+
+    @Test
+    void whoSetsSomethingBySqlDoesNotJoinEither() throws SQLException {
+        update(connection);
+        connection.commit();
+        Connection other = another();
+        other.setAutoCommit(true);
+        try (Statement statement = other.createStatement()) {
+            statement.execute("set search_path = tenant");
+        }
+        other.setAutoCommit(false);
+
+        assertThatThrownBy(() -> update(other)).hasMessageContaining("SET by SQL");
+    }
+
+    @Test
+    void theDriversOwnConnectionIsNotHandedOut() throws SQLException {
+        update(connection);
+
+        assertThatThrownBy(() -> connection.unwrap(BaseConnection.class))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("cannot be part of a conversation");
+    }
+
+    private Connection withUnseenWork() throws SQLException {
+        update(connection);
+        connection.commit();
+        Connection other = bench.dataSource.getConnection();
+        BaseConnection driver = other.unwrap(BaseConnection.class);
+        other.setAutoCommit(false);
+        update(driver);
+        server.sent().clear();
+        return other;
+    }
+
+    @Test
+    void whatWasWrittenThereBeforeDoomsTheWhole() throws SQLException {
+        Connection other = withUnseenWork();
+        server.says("pg_current_xact_id_if_assigned", "77");
+
+        assertThatThrownBy(() -> update(other)).hasMessageContaining("cannot be part of a conversation");
+
+        assertThat(server.sent()).endsWith("rollback");
+        assertThat(bench.book.rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void whatWasOnlyReadThereIsForgotten() throws SQLException {
+        Connection other = withUnseenWork();
+
+        update(other);
+
+        assertThat(server.sent()).contains("rollback").endsWith("savepoint concordat_1", INSERT);
+        assertThat(bench.book.rollbackOnly()).isEmpty();
+    }
+
+    /** Its own connection went back to the pool. */
+    @Test
+    void whoWasRefusedForThatGoesOnWithAnotherConnection() throws SQLException {
+        Connection other = withUnseenWork();
+        int own = server.session();
+        server.says("pg_current_xact_id_if_assigned", "77");
+        assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
+        bench.outside();
+
+        update(other);
+
+        assertThat(server.session()).isNotEqualTo(own);
+    }
+
+    @Test
+    void whoHasDoneNothingThereIsNotAskedWhetherItHasWritten() throws SQLException {
+        update(connection);
+        connection.commit();
+
+        update(another());
+
+        assertThat(bench.hasSent("pg_current_xact_id_if_assigned")).isFalse();
+    }
+
+    @Test
+    void whoCannotSayWhetherItHasWrittenCountsAsIfItHad() throws SQLException {
+        Connection other = withUnseenWork();
+        server.fails("pg_current_xact_id_if_assigned", "25P02");
+
+        assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
+
+        assertThat(bench.book.rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void savepointsOfTheApplicationAreTakenAndGivenUpOnTheSameConnection() throws SQLException {
+        update(connection);
+        Savepoint savepoint = connection.setSavepoint();
+        update(connection);
+        connection.rollback(savepoint);
+        connection.releaseSavepoint(savepoint);
+        connection.commit();
+
+        assertThat(server.sent()).containsSequence(INSERT, INSERT, "rollback to a savepoint");
+        assertThat(bench.held.holds(ID)).isTrue();
+    }
+
+    /** Behind it a call has done something, which its caller believes to be there. */
+    @Test
+    void whoGoesBackBehindWhatOthersDidDoomsTheWhole() throws SQLException {
+        update(connection);
+        Savepoint savepoint = connection.setSavepoint("mine");
+        Connection inner = another();
+        update(inner);
+        inner.commit();
+        assertThat(bench.book.rollbackOnly()).isEmpty();
+
+        connection.rollback(savepoint);
+
+        assertThat(bench.book.rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void aConnectionThatIsAbortedEndsWhatWasAtWorkOnIt() throws SQLException {
+        update(connection);
+
+        connection.abort(Runnable::run);
+
+        assertThat(bench.held.holds(ID)).isFalse();
+        assertThat(server.sent()).endsWith("rollback");
+    }
+
+    @Test
+    void theWishToOnlyReadGoesAlongToTheNextConnection() throws SQLException {
+        update(connection);
+        connection.commit();
+
+        connection.setReadOnly(true);
+        update(connection);
+
+        assertThat(server.sent()).endsWith("savepoint concordat_1; set transaction read only", INSERT);
+    }
+
+    @Test
+    void whereAnotherInstanceWasAskedForItsBranchNothingIsHeldAnyMore() throws SQLException {
+        update(connection);
+        connection.commit();
+
+        bench.databases.disown(bench.held.waiting().get(0).branch());
+
+        assertThat(bench.held.holds(ID)).isFalse();
+    }
+
+    /** Somebody else may need it. */
+    @Test
+    void aConnectionIsTakenOnlyOnceSomethingNeedsIt() throws SQLException {
+        update(connection);
+        int before = server.opened();
+
+        connection.commit();
+        connection.setAutoCommit(true);
+
+        assertThat(connection.getTransactionIsolation()).isEqualTo(Connection.TRANSACTION_READ_COMMITTED);
+        assertThat(server.opened()).isEqualTo(before);
+    }
+}

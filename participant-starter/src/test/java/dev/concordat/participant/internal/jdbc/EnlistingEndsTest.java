@@ -1,0 +1,192 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.INSERT;
+import static dev.concordat.participant.internal.jdbc.ScriptedBench.update;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.Mockito.doReturn;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.StrayThreadException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.PrepareMode;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.postgresql.core.BaseConnection;
+
+/** What a connection makes of how a statement has ended, and of its own end. */
+class EnlistingEndsTest {
+
+    private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
+    private final ScriptedDatabase server = bench.server;
+    private final Connection connection = bench.connection();
+
+    EnlistingEndsTest() throws SQLException {}
+
+    @AfterEach
+    void end() {
+        bench.close();
+    }
+
+    private EnlistingConnection enlisting() throws SQLException {
+        return connection.unwrap(EnlistingConnection.class);
+    }
+
+    @Test
+    void aFunctionThatSwitchesTheReadOnlyModeOffDoomsTheWhole() throws SQLException {
+        connection.setAutoCommit(true);
+        BaseConnection driver = connection.unwrap(BaseConnection.class);
+        update(driver, "set default_transaction_read_only = off");
+
+        assertThatThrownBy(() -> enlisting().left(DriverView.State.IDLE, false))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("@Transactional");
+
+        assertThat(bench.book.rollbackOnly())
+                .get()
+                .extracting(AbortCause::reason)
+                .isEqualTo("auto-commit-write");
+    }
+
+    @Test
+    void aWriteOfAThreadThatDoesNotCarryTheTransactionIsExplainedByThat() throws Exception {
+        server.fails("insert into note", "25006");
+        CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+
+        new Thread(() -> {
+                    try (Connection stray = bench.dataSource.getConnection()) {
+                        update(stray, INSERT);
+                    } catch (Throwable e) {
+                        thrown.complete(e);
+                    }
+                })
+                .start();
+
+        assertThat(thrown.get()).isInstanceOf(StrayThreadException.class);
+    }
+
+    @Test
+    void afterAFailureTooItIsSeenThatTheTransactionWasEnded() throws SQLException {
+        BaseConnection driver = connection.unwrap(BaseConnection.class);
+        server.fails("select broken", "42601");
+        assertThatThrownBy(() -> update(connection, "select broken")).isInstanceOf(SQLException.class);
+        driver.rollback();
+
+        assertThatThrownBy(() -> update(connection, INSERT)).hasMessageContaining("was ended by SQL");
+    }
+
+    /** Such as a procedure that commits, and then raises an error. */
+    @Test
+    void aStatementThatEndsTheTransactionAndFailsDoomsTheWhole() throws SQLException {
+        update(connection, INSERT);
+        connection.unwrap(BaseConnection.class).commit();
+        SQLException failure = new SQLException("raised by the procedure", "P0001");
+
+        Exception thrown = enlisting().failed(failure, DriverView.State.OPEN);
+
+        assertThat(thrown)
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("was ended by SQL")
+                .hasSuppressedException(failure);
+        assertThat(bench.book.rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void aConnectionThatBrokeHasRolledBackItsBranch() throws SQLException {
+        BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
+        Connection own = new EnlistingConnection(broken, bench.enlistment, server::getConnection);
+        own.setAutoCommit(false);
+        update(own, INSERT);
+        doReturn(true).when(broken).isClosed();
+
+        own.close();
+
+        bench.book.seal();
+        assertThat(bench.book.rollbackOnly())
+                .get()
+                .extracting(AbortCause::reason)
+                .isEqualTo("rolled-back");
+    }
+
+    @Test
+    void aRollbackThatFailsTooIsToldWithWhatMadeItNecessary() throws SQLException {
+        BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
+        Connection own = new EnlistingConnection(broken, bench.enlistment, server::getConnection);
+        own.setAutoCommit(false);
+        update(own, INSERT);
+        server.fails("prepare transaction", "42710");
+        SQLException gone = new SQLException("gone", "08006");
+        doThrow(gone).when(broken).rollback();
+
+        assertThatThrownBy(own::commit)
+                .isInstanceOf(BranchRefusedException.class)
+                .hasSuppressedException(gone);
+    }
+
+    @Test
+    void nobodyWatchesTheWaitsOfWhatHasEnded() throws SQLException {
+        BranchWatch watch = bench.bank.resource().watch();
+        update(connection, INSERT);
+        assertThat(watch.endIfIdle()).isFalse();
+
+        connection.commit();
+
+        assertThat(watch.endIfIdle()).isTrue();
+    }
+
+    /** It is back in its pool by then, and may be somebody else's. */
+    @Test
+    void anAbortDoesNotReachTheConnectionThatWasHeldOpen() throws SQLException {
+        try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
+            Connection another = mock();
+            Connection own = new EnlistingConnection(holding.server.getConnection(), holding.enlistment, () -> another);
+            own.setAutoCommit(false);
+            update(own, INSERT);
+
+            own.abort(Runnable::run);
+
+            verify(another).abort(any());
+            assertThat(holding.server.told()).doesNotContain("abort");
+        }
+    }
+
+    @Test
+    void afterAnErrorOfTheDriverTheConnectionThatIsHeldOpenIsFree() throws Exception {
+        try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
+            Connection own = holding.connection();
+            update(own, INSERT);
+            EnlistingConnection told = own.unwrap(EnlistingConnection.class);
+            told.starts(mock());
+
+            told.rests();
+
+            CompletableFuture.runAsync(holding.held::close).get();
+            assertThat(holding.server.sent()).endsWith("rollback");
+            assertThat(holding.server.told()).doesNotContain("abort");
+        }
+    }
+
+    @Test
+    void aStatementDoesNotOutliveTheWorkThatItWasMadeIn() throws SQLException {
+        try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
+            Connection own = holding.connection();
+            update(own, INSERT);
+            Statement left = mock();
+            own.unwrap(EnlistingConnection.class).watched(Statement.class, left, null);
+
+            own.commit();
+
+            verify(left).close();
+        }
+    }
+}

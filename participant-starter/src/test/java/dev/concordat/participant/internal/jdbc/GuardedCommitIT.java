@@ -1,0 +1,82 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The end of a transaction that seems to read, by the word of a real PostgreSQL. */
+class GuardedCommitIT {
+
+    private final Database database = PostgresServer.shared().createDatabase();
+    private final Bench bench = new Bench(database).withTables();
+
+    private static boolean end(Connection connection) throws SQLException {
+        return GuardedCommit.commit(connection, DriverView.of(connection));
+    }
+
+    @Test
+    void whatHasOnlyReadIsCommitted() throws SQLException {
+        try (Connection connection = database.connect()) {
+            connection.setAutoCommit(false);
+            Bench.execute(connection, "select text from note");
+
+            assertThat(end(connection)).isTrue();
+            assertThat(DriverView.of(connection).state()).isEqualTo(DriverView.State.IDLE);
+        }
+    }
+
+    /** The driver may set savepoints of its own, and goes back to them where a statement fails. */
+    @ParameterizedTest
+    @ValueSource(strings = {"never", "conservative", "always"})
+    void whatHasWrittenGoesOnAsItWas(String autosave) throws SQLException {
+        String separator = database.url().contains("?") ? "&" : "?";
+        Database saving = new Database(
+                database.name(),
+                database.url() + separator + "autosave=" + autosave,
+                database.user(),
+                database.password());
+        try (Connection connection = saving.connect()) {
+            connection.setAutoCommit(false);
+            Bench.execute(connection, "insert into note values ('" + autosave + "')");
+
+            assertThat(end(connection)).isFalse();
+            assertThat(bench.notes()).as("others see nothing yet").isEmpty();
+
+            connection.commit();
+            assertThat(bench.notes()).containsExactly(autosave);
+        }
+    }
+
+    /** Locks count as written: they are to last until the outcome. */
+    @Test
+    void whatHasLockedRowsIsNoReader() throws SQLException {
+        bench.execute("insert into note values ('locked')");
+        try (Connection connection = database.connect()) {
+            connection.setAutoCommit(false);
+            Bench.execute(connection, "select text from note for key share");
+
+            assertThat(end(connection)).isFalse();
+        }
+    }
+
+    /** COMMIT alone would roll back without an error. */
+    @Test
+    void aFailedTransactionIsNotTakenForCommitted() throws SQLException {
+        try (Connection connection = database.connect()) {
+            connection.setAutoCommit(false);
+            assertThatThrownBy(() -> Bench.execute(connection, "select no_such_column"));
+
+            SQLException thrown = catchThrowableOfType(SQLException.class, () -> end(connection));
+
+            assertThat(thrown.getSQLState()).isEqualTo(SqlStates.IN_FAILED_TRANSACTION);
+        }
+    }
+}

@@ -1,0 +1,139 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.ArgumentMatchers.anyString;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.postgresql.PGConnection;
+
+/** Transactions that are held open, on connections that write down what they are told; there is no server. */
+final class HeldBench implements OwnConnection {
+
+    static final TransactionId ID = TransactionId.of(1_800_000_000_000L, new byte[10]);
+    private static final ParticipantName BANK = new ParticipantName("bank");
+
+    /** What the server and the pool are told, in this order. */
+    final List<String> sent = new CopyOnWriteArrayList<>();
+
+    /** The names of the callbacks whose outcome is known. */
+    final List<String> fired = new CopyOnWriteArrayList<>();
+
+    final HeldTransactions held;
+    final PGConnection driver = mock();
+    volatile DriverView.State state = DriverView.State.OPEN;
+    volatile Vote vote = Vote.PREPARED;
+    volatile SessionState session = SessionState.UNTOUCHED;
+
+    /** What begins so fails. */
+    volatile String failing = "nothing";
+
+    private final SqlTexts texts = new SqlTexts();
+    private final Connection connection = mock();
+
+    HeldBench(int most) throws SQLException {
+        DeferredCallbacks callbacks = mock();
+        doAnswer(call -> fired.add(call.<BranchKey>getArgument(0).branch() + " " + call.getArgument(1)))
+                .when(callbacks)
+                .fire(any(), anyBoolean());
+        held = new HeldTransactions("i-1", most, callbacks);
+        Statement statement = mock();
+        doAnswer(call -> send(call.getArgument(0))).when(statement).execute(anyString());
+        when(connection.createStatement()).thenReturn(statement);
+        when(connection.unwrap(PGConnection.class)).thenReturn(driver);
+        doAnswer(call -> send("rollback")).when(connection).rollback();
+        doAnswer(call -> send("auto-commit")).when(connection).setAutoCommit(true);
+        doAnswer(call -> sent.add("abort")).when(connection).abort(any());
+        doAnswer(call -> sent.add("close")).when(connection).close();
+    }
+
+    private boolean send(String what) throws SQLException {
+        if (what.startsWith(failing)) {
+            throw new SQLException("a test's");
+        }
+        return sent.add(what);
+    }
+
+    /** The initiator's own scope. */
+    static BranchScope initiator(TransactionId id, Duration timeLeft) {
+        return new BranchScope(
+                id, BranchRegistry.ofInitiator(BANK, false), timeLeft, System::nanoTime, PrepareMode.ON_REQUEST);
+    }
+
+    static BranchScope initiator() {
+        return initiator(ID, Duration.ofSeconds(20));
+    }
+
+    /** The scope of a call that came from elsewhere. */
+    static BranchScope call(String branch) {
+        return new BranchScope(
+                ID,
+                BranchRegistry.ofCall(new BranchId(branch), BANK),
+                Duration.ofSeconds(20),
+                System::nanoTime,
+                PrepareMode.ON_REQUEST);
+    }
+
+    /** Begins a local transaction there. */
+    HeldWork begin(BranchScope scope) throws SQLException {
+        return held.begin(scope, null, this, founded -> branch(new BranchKey(scope.transaction(), name(scope))));
+    }
+
+    private static BranchId name(BranchScope scope) {
+        return BranchTransaction.open(scope.book(), null);
+    }
+
+    private BranchTransaction branch(BranchKey key) {
+        DriverView view = mock();
+        when(view.state()).thenAnswer(call -> state);
+        BranchTransaction branch = mock();
+        when(branch.key()).thenReturn(key);
+        when(branch.driver()).thenReturn(view);
+        when(branch.overlap()).thenReturn(Optional.empty());
+        when(branch.isGone()).thenAnswer(call -> state == DriverView.State.IDLE);
+        when(branch.traits(anyString())).thenAnswer(call -> texts.traits(call.getArgument(0)));
+        when(branch.end(any(), any())).thenAnswer(call -> {
+            sent.add("vote");
+            return new BranchTransaction.Ended(vote, null, null, false);
+        });
+        return branch;
+    }
+
+    @Override
+    public Connection present() {
+        return connection;
+    }
+
+    @Override
+    public SessionState session() {
+        return session;
+    }
+
+    @Override
+    public void giveAway() throws SQLException {
+        send("give away");
+    }
+
+    @Override
+    public void giveBack() {
+        sent.add("give back");
+    }
+}

@@ -1,0 +1,133 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.doAnswer;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.protocol.TransactionId;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Who waits for a connection that is on its way back, and for what is open when an instance stops. */
+@ExtendWith(OutputCaptureExtension.class)
+class HeldWaitsTest {
+
+    private static final TransactionId OTHER = TransactionId.of(1, new byte[10]);
+    private static final Duration LONG = Duration.ofSeconds(20);
+    private static final Duration A_WHILE = Duration.ofMillis(200);
+
+    private final HeldBench bench = new HeldBench(2);
+    private final CountDownLatch rollingBack = new CountDownLatch(1);
+    private final CountDownLatch isFree = new CountDownLatch(1);
+
+    HeldWaitsTest() throws SQLException {}
+
+    @AfterEach
+    void close() {
+        isFree.countDown();
+        bench.held.close();
+    }
+
+    /** Its one piece of work is rolled back, of which the server has not answered yet. */
+    private CompletableFuture<Void> undo() throws Exception {
+        HeldWork first = bench.begin(HeldBench.call("1"));
+        doAnswer(call -> {
+                    rollingBack.countDown();
+                    isFree.await();
+                    return null;
+                })
+                .when(bench.present())
+                .rollback();
+        CompletableFuture<Void> undone = CompletableFuture.runAsync(() -> {
+            try {
+                first.rollBack();
+            } catch (SQLException e) {
+                throw new AssertionError(e);
+            }
+        });
+        rollingBack.await();
+        return undone;
+    }
+
+    @Test
+    void whoBeginsItAnewWaitsUntilTheConnectionOfTheFormerOneIsFree() throws Exception {
+        CompletableFuture<Void> undone = undo();
+        FutureTask<HeldWork> second = new FutureTask<>(() -> bench.begin(HeldBench.call("2")));
+        new Thread(second).start();
+        await().during(A_WHILE).until(() -> !second.isDone());
+
+        isFree.countDown();
+
+        assertThat(second.get().savepoint()).isNull();
+        undone.get();
+    }
+
+    @Test
+    void butNoLongerThanItsTime() throws Exception {
+        CompletableFuture<Void> undone = undo();
+
+        assertThatThrownBy(() -> bench.begin(HeldBench.initiator(HeldBench.ID, A_WHILE)))
+                .hasMessageContaining("it has timed out");
+
+        isFree.countDown();
+        undone.get();
+    }
+
+    @Test
+    void andNotOnceItIsInterrupted() throws Exception {
+        CompletableFuture<Void> undone = undo();
+        Thread.currentThread().interrupt();
+
+        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("it has timed out");
+
+        assertThat(Thread.interrupted()).isTrue();
+        isFree.countDown();
+        undone.get();
+    }
+
+    private HeldWork keep(BranchScope scope) throws SQLException {
+        HeldWork work = bench.begin(scope);
+        work.commit();
+        scope.endStays(HeldEnlistment.End.KEPT);
+        return work;
+    }
+
+    @Test
+    void anInstanceThatStopsWaitsForEachOfThem(CapturedOutput output) throws Exception {
+        HeldWork one = keep(HeldBench.call("1"));
+        HeldWork another = keep(HeldBench.initiator(OTHER, LONG));
+        CompletableFuture<Void> stopping = CompletableFuture.runAsync(() -> bench.held.drain(LONG));
+
+        bench.held.vote(one.key());
+        await().during(A_WHILE).until(() -> !stopping.isDone());
+        bench.held.vote(another.key());
+
+        stopping.get();
+        assertThat(bench.sent).doesNotContain("rollback");
+        assertThat(output).doesNotContain("Rolling back held transactions because this instance is shutting down");
+    }
+
+    @Test
+    void withoutPatienceItRollsBackAtOnceAndSaysWhat(CapturedOutput output) throws SQLException {
+        HeldWork one = keep(HeldBench.call("1"));
+
+        bench.held.drain(Duration.ZERO);
+
+        assertThat(bench.sent).contains("rollback");
+        assertThat(output)
+                .contains(
+                        "Rolling back held transactions because this instance is shutting down, count=1, branches=[branch "
+                                + one.key().branch() + " of " + HeldBench.ID);
+    }
+}

@@ -1,0 +1,232 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.HeldEnlistment;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Pieces of work in one transaction that is held open: each can be taken back without the others, or all are. */
+@Timeout(60)
+class HeldWorkTest {
+
+    private final HeldBench bench = new HeldBench(1);
+    private final BranchScope initiator = HeldBench.initiator();
+
+    HeldWorkTest() throws SQLException {}
+
+    @AfterEach
+    void close() {
+        bench.held.close();
+    }
+
+    private void keep(BranchScope scope) throws SQLException {
+        bench.begin(scope).commit();
+        scope.endStays(HeldEnlistment.End.KEPT);
+    }
+
+    private boolean isOpen() {
+        return bench.held.holds(HeldBench.ID);
+    }
+
+    @Test
+    void whatIsRolledBackGoesToWhereItBegan() throws SQLException {
+        keep(HeldBench.call("1"));
+        HeldWork second = bench.begin(HeldBench.call("2"));
+
+        second.rollBack();
+
+        assertThat(bench.sent).endsWith("savepoint concordat_1", "rollback to savepoint concordat_1");
+        assertThat(isOpen()).isTrue();
+        assertThat(second.scope().book().rollbackOnly()).isEmpty();
+    }
+
+    @Test
+    void whereTheFirstWorkIsRolledBackNothingIsLeftAndTheNextCallBeginsAnew() throws SQLException {
+        bench.begin(initiator).rollBack();
+
+        assertThat(isOpen()).isFalse();
+        assertThat(bench.sent).endsWith("rollback", "auto-commit", "close");
+        initiator.endStays(HeldEnlistment.End.KEPT);
+        keep(HeldBench.call("1"));
+        assertThat(isOpen()).isTrue();
+    }
+
+    @Test
+    void whoRollsBackAroundWhatACallHasDoneDoomsTheWhole() throws SQLException {
+        HeldWork outer = bench.begin(initiator);
+        keep(HeldBench.call("1"));
+
+        outer.rollBack();
+
+        assertThat(initiator.book().rollbackOnly()).isPresent();
+        assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("was rolled back");
+    }
+
+    @Test
+    void whoGoesBackToASavepointBehindACallDoomsTheWholeToo() throws SQLException {
+        HeldWork outer = bench.begin(initiator);
+        outer.uses("rollback to savepoint mine");
+        assertThat(initiator.book().rollbackOnly()).isEmpty();
+        keep(HeldBench.call("1"));
+
+        outer.uses("rollback to savepoint mine");
+
+        assertThat(initiator.book().rollbackOnly()).isPresent();
+    }
+
+    @Test
+    void aWorkWhoseStatementFailedIsTakenBackAndItsCommitFails() throws SQLException {
+        keep(HeldBench.call("1"));
+        HeldWork second = bench.begin(HeldBench.call("2"));
+        bench.state = DriverView.State.FAILED;
+
+        SQLException failed = catchThrowableOfType(SQLException.class, second::commit);
+
+        assertThat(failed.getSQLState()).isEqualTo("25P02");
+        assertThat(bench.sent).endsWith("rollback to savepoint concordat_1");
+        assertThat(isOpen()).isTrue();
+    }
+
+    @Test
+    void whatWasEndedBySqlIsRefused() throws SQLException {
+        HeldWork work = bench.begin(initiator);
+        bench.state = DriverView.State.IDLE;
+
+        assertThatThrownBy(work::commit)
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("ended by SQL");
+
+        assertThat(initiator.book().rollbackOnly()).isPresent();
+        assertThat(isOpen()).isFalse();
+    }
+
+    @Test
+    void aCallThatFailsTakesBackAllItDidAndItsCallbacks() throws SQLException {
+        keep(HeldBench.call("1"));
+        BranchScope failing = HeldBench.call("2");
+        bench.begin(failing).commit();
+        bench.begin(failing).commit();
+
+        failing.endStays(HeldEnlistment.End.UNDONE);
+
+        assertThat(bench.sent).endsWith("savepoint concordat_2", "rollback to savepoint concordat_1");
+        assertThat(bench.fired).containsExactly("2 false", "2.1 false");
+        assertThat(isOpen()).isTrue();
+    }
+
+    @Test
+    void whereTheWholeCanOnlyAbortAllOfItIsRolledBack() throws SQLException {
+        bench.begin(initiator).commit();
+
+        initiator.endStays(HeldEnlistment.End.ABORTED);
+
+        assertThat(bench.sent).contains("rollback");
+        assertThat(isOpen()).isFalse();
+    }
+
+    @Test
+    void aCallThatEndsBeforeItsWorkEndsEverything() throws SQLException {
+        BranchScope call = HeldBench.call("1");
+        HeldWork work = bench.begin(call);
+
+        call.endStays(HeldEnlistment.End.KEPT);
+
+        assertThat(isOpen()).isFalse();
+        assertThatThrownBy(work::commit).hasMessageContaining("its local transaction was still open");
+    }
+
+    @Test
+    void aConnectionThatIsClosedUnderItsWorkEndsEverything() throws SQLException {
+        bench.begin(initiator).isLost();
+
+        assertThat(isOpen()).isFalse();
+        assertThat(bench.sent).contains("rollback");
+    }
+
+    @Test
+    void aSessionOnWhichSomethingWasSetGoesBackToNoPool() throws SQLException {
+        HeldWork work = bench.begin(initiator);
+        work.uses("set search_path = tenant");
+        work.commit();
+
+        initiator.voteStays();
+
+        assertThat(bench.sent).endsWith("vote", "abort", "close");
+    }
+
+    @Test
+    void statementsEndWithTheirWork() throws SQLException {
+        HeldWork work = bench.begin(initiator);
+        Statement statement = mock();
+        work.made(statement);
+
+        work.commit();
+
+        verify(statement).close();
+    }
+
+    @Test
+    void twoInterleavedWorksOfOneThreadAreRefusedAndDoNotWaitForEachOther() throws SQLException {
+        HeldWork outer = bench.begin(initiator);
+        bench.begin(initiator);
+
+        assertThatThrownBy(() -> outer.runs(mock()))
+                .isInstanceOf(BranchRefusedException.class)
+                .hasMessageContaining("interleaved");
+    }
+
+    @Test
+    void theServerHearsFromOneThreadAtATime() throws Exception {
+        HeldWork work = bench.begin(initiator);
+        CountDownLatch cancelled = new CountDownLatch(1);
+        CountDownLatch running = new CountDownLatch(1);
+        doAnswer(call -> {
+                    cancelled.countDown();
+                    return null;
+                })
+                .when(bench.driver)
+                .cancelQuery();
+        CompletableFuture<Void> statement = CompletableFuture.runAsync(() -> {
+            try {
+                work.runs(mock());
+                running.countDown();
+                cancelled.await();
+                bench.sent.add("cancelled");
+                work.rests();
+            } catch (SQLException | InterruptedException e) {
+                throw new AssertionError(e);
+            }
+        });
+        running.await();
+
+        bench.held.decided(work.key(), "it is aborted");
+
+        statement.get();
+        assertThat(bench.sent).endsWith("cancelled", "rollback", "auto-commit", "close");
+    }
+
+    @Test
+    void itsTransactionHearsOfEachStatement() throws SQLException {
+        HeldWork work = bench.begin(initiator);
+        Statement statement = mock();
+
+        work.runs(statement);
+        verify(work.transaction()).runs(statement);
+        work.rests();
+
+        verify(work.transaction()).rests();
+    }
+}

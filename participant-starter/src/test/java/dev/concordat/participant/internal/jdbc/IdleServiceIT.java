@@ -1,0 +1,47 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.testapp.RunningNotes;
+import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.net.URI;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a service asks while nobody calls it: once it was two questions a second to its database. */
+@Tag("long")
+class IdleServiceIT {
+
+    private static final Duration WINDOW = Duration.ofSeconds(5);
+
+    /** A look at what is prepared, and one test of a pool's connection. */
+    private static final int MOST = 2;
+
+    @Test
+    void aServiceWhereNothingHappensHardlyAsks() {
+        Database direct = PostgresServer.shared().createDatabase();
+        int port = URI.create(direct.url().substring("jdbc:".length())).getPort();
+        try (CountingProxy wire = new CountingProxy(port);
+                StubCoordinator coordinator = new StubCoordinator();
+                RunningNotes service = RunningNotes.start(
+                        direct,
+                        "idle",
+                        coordinator,
+                        "spring.datasource.url=" + direct.url().replace(":" + port + "/", ":" + wire.port() + "/"))) {
+            await("a window of 5 s with " + MOST + " round trips and one call to coordinators at most, at "
+                            + service.url("/"))
+                    .pollInterval(WINDOW)
+                    .atMost(WINDOW.multipliedBy(12))
+                    .until(() -> {
+                        boolean isQuiet = wire.roundTrips() <= MOST
+                                && coordinator.requests().size() <= 1;
+                        wire.reset();
+                        coordinator.reset();
+                        return isQuiet;
+                    });
+        }
+    }
+}

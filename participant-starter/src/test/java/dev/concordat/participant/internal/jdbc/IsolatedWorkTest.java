@@ -1,0 +1,23 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+
+import org.hibernate.engine.jdbc.connections.spi.JdbcConnectionAccess;
+import org.hibernate.engine.jdbc.spi.SqlExceptionHelper;
+import org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate;
+import org.junit.jupiter.api.Test;
+
+/** Hibernate makes numbers of tables and sequences in local transactions of their own, and tells nobody. */
+class IsolatedWorkTest {
+
+    @Test
+    void whatHibernateDoesApartIsKnownByItsCaller() {
+        JdbcIsolationDelegate apart =
+                new JdbcIsolationDelegate(mock(JdbcConnectionAccess.class), mock(SqlExceptionHelper.class));
+
+        assertThat(apart.delegateCallable(IsolatedWork::isUnderWay, false)).isTrue();
+
+        assertThat(IsolatedWork.isUnderWay()).isFalse();
+    }
+}

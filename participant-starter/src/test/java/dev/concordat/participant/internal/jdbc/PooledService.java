@@ -1,0 +1,114 @@
+package dev.concordat.participant.internal.jdbc;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.testapp.RunningNotes;
+import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.support.Database;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.sql.DataSource;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.data.jdbc.autoconfigure.DataJdbcRepositoriesAutoConfiguration;
+import org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
+import org.springframework.boot.hibernate.autoconfigure.HibernateJpaAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** A running Spring Boot service with one HikariCP bean for each of its databases. */
+final class PooledService implements AutoCloseable {
+
+    private final StubCoordinator coordinator = new StubCoordinator();
+    private final ConfigurableApplicationContext context;
+
+    @EnableAutoConfiguration(
+            exclude = {
+                HibernateJpaAutoConfiguration.class,
+                DataJpaRepositoriesAutoConfiguration.class,
+                DataJdbcRepositoriesAutoConfiguration.class
+            })
+    static class Application {}
+
+    PooledService(Map<String, Database> databases) {
+        context = new SpringApplicationBuilder(Application.class)
+                .web(WebApplicationType.NONE)
+                .initializers((GenericApplicationContext beans) -> databases.forEach(
+                        (name, database) -> beans.registerBean(name, DataSource.class, () -> pool(database))))
+                .run(
+                        "--spring.main.banner-mode=off",
+                        "--spring.application.name=" + Bench.OWNER.participant(),
+                        "--spring.autoconfigure.exclude=" + RunningNotes.RESILIENCE4J,
+                        "--concordat.coordinator.urls=" + coordinator.url(),
+                        "--concordat.recovery.grace=1h");
+    }
+
+    private static DataSource pool(Database database) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(database.url());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
+        pool.setMaximumPoolSize(1);
+        return pool;
+    }
+
+    static BranchKey newKey(String branch) {
+        byte[] random = new byte[TransactionId.RANDOM_BYTES];
+        ThreadLocalRandom.current().nextBytes(random);
+        return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId(branch));
+    }
+
+    /** Executes {@code sql} through each DataSource in one call of a new global transaction; returns what is prepared. */
+    List<BranchKey> call(String sql, String... dataSources) {
+        BranchKey call = newKey("1");
+        BranchRegistry book = BranchRegistry.ofCall(call.branch(), Bench.OWNER.participant());
+        BranchScope.Binding binding =
+                new BranchScope(call.transaction(), book, Duration.ofMinutes(1), System::nanoTime).bind();
+        try {
+            for (String name : dataSources) {
+                DataSource source = context.getBean(name, DataSource.class);
+                new TransactionTemplate(new JdbcTransactionManager(source))
+                        .executeWithoutResult(status -> new JdbcTemplate(source).execute(sql));
+            }
+        } finally {
+            binding.close();
+        }
+        return book.prepared().stream()
+                .map(branch -> new BranchKey(call.transaction(), branch))
+                .toList();
+    }
+
+    BranchResource resource() {
+        return context.getBean(BranchResource.class);
+    }
+
+    Object send(Order order, BranchKey key) {
+        return resource().carryOut(order, key).result();
+    }
+
+    Health health() {
+        return Objects.requireNonNull(context.getBean("concordatHealthIndicator", HealthIndicator.class)
+                .health());
+    }
+
+    @Override
+    public void close() {
+        context.close();
+        coordinator.close();
+    }
+}

@@ -1,0 +1,129 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.mockito.Mockito.spy;
+
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One database that takes part, and connections to it that enlist in a global transaction; there is no server. */
+final class ScriptedBench implements AutoCloseable {
+
+    static final TransactionId ID = TransactionId.of(1, new byte[10]);
+    static final String INSERT = "insert into note values ('a')";
+
+    /** What a global transaction has at first, by {@link #nanos}. */
+    static final Duration TIME = Duration.ofSeconds(30);
+
+    final AtomicLong nanos = new AtomicLong();
+
+    final ScriptedDatabase server = new ScriptedDatabase("app")
+            .says("to_regclass", "public")
+            .answers("select session_user", "session,current,superuser", new Object[] {"app", "app", false})
+            .leadsTo(1, "app", false)
+            .says("insert into note", 1);
+
+    final Databases databases = new Databases(new ConnectionMetadataCache());
+    /** Settings, for whoever changes them before the first statement. */
+    Duration lockTimeout = Duration.ofSeconds(10);
+
+    boolean autoCommitWrites;
+    final DeferredCallbacks callbacks = spy(new DeferredCallbacks());
+    final HeldTransactions held = new HeldTransactions("i-1", 2, callbacks);
+    final BranchRegistry book = BranchRegistry.ofInitiator(Bench.OWNER.participant(), false);
+    final ParticipatingDatabase bank;
+    final EnlistingDataSource dataSource;
+    final BranchEnlistment enlistment;
+    private final PrepareMode mode;
+    private BranchScope.Binding binding;
+
+    ScriptedBench(PrepareMode mode) throws SQLException {
+        this(mode, OutsideWrites.allowed());
+    }
+
+    ScriptedBench(PrepareMode mode, OutsideWrites outside) throws SQLException {
+        this.mode = mode;
+        this.bank = ParticipatingDatabase.behind(
+                "bank",
+                server,
+                databases.introductions(),
+                phaseTwo -> new PostgresBranchResource(
+                        phaseTwo,
+                        Bench.OWNER,
+                        new JdbcFenceJournal(phaseTwo, Bench.OWNER, Duration.ofMillis(200)),
+                        callbacks,
+                        held,
+                        new SlotGate(new SlotGate.Bounds(0, Duration.ofMillis(50), Duration.ofSeconds(5)))),
+                transaction -> null);
+        databases.add(bank);
+        bank.introduce();
+        this.enlistment = new BranchEnlistment(
+                () -> new BranchSettings(Bench.OWNER, lockTimeout, autoCommitWrites),
+                () -> databases,
+                () -> callbacks,
+                () -> outside);
+        this.dataSource = new EnlistingDataSource(server, enlistment);
+        this.binding = scope(TIME).bind();
+    }
+
+    private BranchScope scope(Duration timeLeft) {
+        return scope(book, timeLeft);
+    }
+
+    private BranchScope scope(BranchRegistry branches, Duration timeLeft) {
+        return new BranchScope(ID, branches, timeLeft, nanos::get, mode);
+    }
+
+    /** From here on this thread's global transaction has so much time left. */
+    void timeLeft(Duration timeLeft) {
+        binding.close();
+        binding = scope(timeLeft).bind();
+    }
+
+    /** What comes now is work of a call, for which its caller has chosen this name. */
+    void isCalled(String branch) {
+        binding.close();
+        binding = scope(BranchRegistry.ofCall(new BranchId(branch), Bench.OWNER.participant()), TIME)
+                .bind();
+    }
+
+    /** From here on this thread is in no global transaction. */
+    void outside() {
+        binding.close();
+        binding = BranchScope.bindNone();
+    }
+
+    /** A connection of the application, with its local transaction; nothing is written down yet. */
+    Connection connection() throws SQLException {
+        Connection connection = dataSource.getConnection();
+        connection.setAutoCommit(false);
+        server.sent().clear();
+        return connection;
+    }
+
+    static void update(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(sql);
+        }
+    }
+
+    boolean hasSent(String piece) {
+        return server.sent().stream().anyMatch(sql -> sql.contains(piece));
+    }
+
+    @Override
+    public void close() {
+        held.close();
+        binding.close();
+    }
+}

@@ -1,0 +1,38 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.branch.SlotClaims;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Test;
+
+class ServerSlotsTest {
+
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final Semaphore waits = new Semaphore(0);
+    private final ServerSlots slots = new ServerSlots(new SlotClaims(0, Duration.ofSeconds(5)), 1, waits::release);
+
+    /** Whoever is woken for any news is in no queue until he has the lock; just then somebody else came in before. */
+    @Test
+    void whoLooksAroundStillCountsAsOneWhoWaits() throws Exception {
+        slots.ask(SlotClaims::lookBegins);
+        slots.tell(claims -> claims.looked(1, List.of("somebody's")));
+        CompletableFuture<Boolean> first = CompletableFuture.supplyAsync(() -> slots.await(0, LONG, none -> {}));
+        waits.acquire();
+        // The lock is free only once the first waits.
+        assertThat(slots.isWaitedFor()).isTrue();
+
+        slots.tell(claims -> {
+            slots.tell(news -> {});
+            assertThat(slots.await(0, LONG, none -> {})).isFalse();
+        });
+
+        slots.ask(SlotClaims::lookBegins);
+        slots.tell(claims -> claims.looked(1, List.of()));
+        assertThat(first.get()).isTrue();
+    }
+}

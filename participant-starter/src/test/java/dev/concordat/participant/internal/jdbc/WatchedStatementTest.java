@@ -1,0 +1,200 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.inOrder;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.mockito.InOrder;
+
+/** What a connection is told of its statements. */
+class WatchedStatementTest {
+
+    private static final String SQL = "update account set balance = 0";
+    private static final DriverView.State BEFORE = DriverView.State.OPEN;
+
+    private final EnlistingConnection connection = mock();
+    private final PreparedStatement real = mock();
+    private final Connection madeOn = mock();
+    private PreparedStatement statement = real;
+
+    @BeforeEach
+    void watch() throws SQLException {
+        when(connection.delegate()).thenReturn(madeOn);
+        when(connection.starts(any())).thenReturn(BEFORE);
+        statement = WatchedStatement.of(PreparedStatement.class, connection, real, SQL);
+    }
+
+    private void isSeen(boolean written) throws SQLException {
+        verify(connection).left(BEFORE, written);
+    }
+
+    @Test
+    void itIsToldWhatBeginsBeforeTheServerAndWhatHasEndedAfterIt() throws SQLException {
+        statement.executeUpdate();
+
+        InOrder order = inOrder(connection, real);
+        order.verify(connection).entering(SQL);
+        order.verify(connection).checkPresent(madeOn);
+        order.verify(connection).starts(real);
+        order.verify(real).executeUpdate();
+        order.verify(connection).left(BEFORE, false);
+    }
+
+    @Test
+    void aTextThatIsGivenCountsBeforeThePreparedOne() throws SQLException {
+        statement.execute("select 1");
+
+        verify(connection).entering("select 1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true"})
+    void rowsThatAnUpdateCountsWereWritten(int rows, boolean written) throws SQLException {
+        when(real.executeUpdate()).thenReturn(rows);
+
+        statement.executeUpdate();
+
+        isSeen(written);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1, true", "false, 0, false", "false, -1, false", "true, 1, false"})
+    void whatWasExecutedIsAskedForItsCountUnlessItHasRows(boolean hasRows, int count, boolean written)
+            throws SQLException {
+        when(real.execute()).thenReturn(hasRows);
+        when(real.getUpdateCount()).thenReturn(count);
+
+        statement.execute();
+
+        isSeen(written);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true", Statement.SUCCESS_NO_INFO + ", true", Statement.EXECUTE_FAILED + ", false"})
+    void oneOfABatchIsEnough(int count, boolean written) throws SQLException {
+        when(real.executeBatch()).thenReturn(new int[] {0, count});
+
+        statement.executeBatch();
+
+        isSeen(written);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "1, true", Statement.SUCCESS_NO_INFO + ", true", Statement.EXECUTE_FAILED + ", false"})
+    void oneOfALargeBatchToo(long count, boolean written) throws SQLException {
+        when(real.executeLargeBatch()).thenReturn(new long[] {0, count});
+
+        statement.executeLargeBatch();
+
+        isSeen(written);
+    }
+
+    @Test
+    void eachTextOfABatchIsLookedAt() throws SQLException {
+        statement.addBatch("commit");
+        verify(connection).entering("commit");
+        verify(real).addBatch("commit");
+
+        statement.addBatch();
+
+        verify(connection).entering(any());
+        verify(real).addBatch();
+    }
+
+    @Test
+    void aFailureIsExplainedByTheConnection() throws SQLException {
+        SQLException failed = new SQLException("no");
+        SQLException explained = new SQLException("why");
+        when(real.executeQuery()).thenThrow(failed);
+        when(connection.failed(failed, BEFORE)).thenReturn(explained);
+
+        assertThatThrownBy(statement::executeQuery).isSameAs(explained);
+
+        verify(connection, never()).left(any(), anyBoolean());
+    }
+
+    @Test
+    void afterAnErrorOfTheDriverNothingIsUnderWay() throws SQLException {
+        when(real.executeQuery()).thenThrow(new IllegalStateException("the driver's"));
+
+        assertThatThrownBy(statement::executeQuery).hasMessage("the driver's");
+
+        verify(connection).rests();
+    }
+
+    @Test
+    void itCanBeUnwrappedToItselfAndToTheDriversOwn() throws SQLException {
+        when(real.unwrap(String.class)).thenReturn("the driver's");
+
+        assertThat(statement.unwrap(Statement.class)).isSameAs(statement);
+        assertThat(statement.isWrapperFor(Statement.class)).isTrue();
+        assertThat(statement.unwrap(String.class)).isEqualTo("the driver's");
+        assertThat(statement.isWrapperFor(String.class)).isFalse();
+    }
+
+    @Test
+    void itIsEqualToItselfAlone() {
+        assertThat(List.of(statement)).contains(statement).doesNotContain(real);
+        assertThat(statement.hashCode()).isEqualTo(System.identityHashCode(statement));
+    }
+
+    @Test
+    void rowsThatCannotBeChangedAreNotWatched() throws SQLException {
+        ResultSet rows = mock();
+        when(real.executeQuery()).thenReturn(rows);
+        when(real.getResultSetConcurrency()).thenReturn(ResultSet.CONCUR_READ_ONLY);
+
+        assertThat(statement.executeQuery()).isSameAs(rows);
+    }
+
+    @Test
+    void aChangeThroughTheCursorIsAStatementToo() throws SQLException {
+        ResultSet rows = mock();
+        when(real.getResultSet()).thenReturn(rows);
+        when(real.getResultSetConcurrency()).thenReturn(ResultSet.CONCUR_UPDATABLE);
+        ResultSet watched = statement.getResultSet();
+
+        watched.getRow();
+        watched.moveToInsertRow();
+        watched.next();
+        verify(connection, never()).entering(any());
+        watched.insertRow();
+
+        InOrder order = inOrder(connection, rows);
+        order.verify(connection).entering(null);
+        order.verify(connection).starts(real);
+        order.verify(rows).insertRow();
+        order.verify(connection).rests();
+    }
+
+    @Test
+    void aChangeThroughTheCursorThatFailsIsExplained() throws SQLException {
+        ResultSet rows = mock();
+        SQLException failed = new SQLException("no");
+        SQLException explained = new SQLException("why");
+        when(real.executeQuery()).thenReturn(rows);
+        when(real.getResultSetConcurrency()).thenReturn(ResultSet.CONCUR_UPDATABLE);
+        doThrow(failed).when(rows).updateRow();
+        when(connection.failed(failed, BEFORE)).thenReturn(explained);
+        ResultSet watched = statement.executeQuery();
+
+        assertThatThrownBy(watched::updateRow).isSameAs(explained);
+    }
+}

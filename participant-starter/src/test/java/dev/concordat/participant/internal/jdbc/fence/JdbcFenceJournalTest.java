@@ -1,0 +1,83 @@
+package dev.concordat.participant.internal.jdbc.fence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.springframework.dao.DataAccessException;
+
+/** What is made of the fence's rows. */
+class JdbcFenceJournalTest {
+
+    private static final BranchKey KEY = new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1"));
+    private static final String INSERT = "insert into";
+
+    private final ScriptedDatabase database = new ScriptedDatabase("app")
+            .says("to_regclass", "the \"own\" schema")
+            .says(INSERT, 1);
+    private final JdbcFenceJournal journal = new JdbcFenceJournal(
+            database, new Gid.Owner("concordat", new ParticipantName("bank")), Duration.ofMillis(200));
+
+    @Test
+    void theTableIsLookedForOnceAndNamedWithItsSchema() {
+        assertThat(journal.find(KEY)).isEmpty();
+        assertThat(journal.find(KEY)).isEmpty();
+
+        assertThat(database.sent()).hasSize(3);
+        assertThat(database.sent().get(2))
+                .contains(
+                        "\"the \"\"own\"\" schema\".concordat_fence",
+                        KEY.transaction().value());
+    }
+
+    @Test
+    void aTableThatIsNotThereIsExplained() {
+        assertThatThrownBy(() -> new FenceLocation(new ScriptedDatabase("app")).get())
+                .hasMessageContaining("Run the script in db/participant");
+    }
+
+    @Test
+    void aRowSaysWhatItIs() {
+        database.answers("select kind", "kind", new Object[] {"tombstone"});
+
+        assertThat(journal.find(KEY)).contains(FenceKind.TOMBSTONE);
+    }
+
+    @Test
+    void aTombstoneIsLeftInATransactionOfItsOwnThatWaitsForNobodyForLong() {
+        assertThat(journal.leaveTombstone(KEY)).isTrue();
+
+        assertThat(database.sent()).hasSize(4).endsWith("commit").contains("set local lock_timeout = 200");
+    }
+
+    @Test
+    void whereARowIsThereAlreadyNoneIsLeft() {
+        database.answers(INSERT, "value");
+
+        assertThat(journal.leaveTombstone(KEY)).isFalse();
+    }
+
+    @Test
+    void whereSomebodyHoldsTheKeyNoneIsLeftEither() {
+        database.fails(INSERT, "55P03");
+
+        assertThat(journal.leaveTombstone(KEY)).isFalse();
+        assertThat(database.sent()).endsWith("rollback");
+    }
+
+    @Test
+    void anyOtherFailureIsOne() {
+        database.fails(INSERT, "53100");
+
+        assertThatThrownBy(() -> journal.leaveTombstone(KEY)).isInstanceOf(DataAccessException.class);
+        assertThat(database.sent()).endsWith("rollback");
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * What atomicity costs. Subjects do the same work, one after the other in short slices of one run, so that a machine that grows
- * slower does so for all of them: {@link dev.concordat.benchmark.Cost} runs them, {@link dev.concordat.benchmark.Subject} is one.
- */
-@NullMarked
-package dev.concordat.benchmark;
-
-import org.jspecify.annotations.NullMarked;

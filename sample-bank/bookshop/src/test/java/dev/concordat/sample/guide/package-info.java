@@ -1,5 +1,0 @@
-/** What the docs tell a newcomer to write and to type, written and typed. */
-@NullMarked
-package dev.concordat.sample.guide;
-
-import org.jspecify.annotations.NullMarked;

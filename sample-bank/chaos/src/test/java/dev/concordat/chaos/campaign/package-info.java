@@ -1,5 +1,0 @@
-/** Tests of the flags of a campaign. */
-@NullMarked
-package dev.concordat.chaos.campaign;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,56 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.support.Database;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The work of one branch, the same for all: one row is changed. */
+final class Accounts {
+
+    /** Enough of them that hardly two callers meet. */
+    static final int COUNT = 10_000;
+
+    static final String BOOK = "update account set balance = balance + ? where id = ?";
+
+    private Accounts() {}
+
+    static Database fill(Database database) {
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("create table account (id int primary key, balance bigint not null)");
+            statement.execute("insert into account select id, 0 from generate_series(1, " + COUNT + ") id");
+            return database;
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static int any() {
+        return 1 + ThreadLocalRandom.current().nextInt(COUNT);
+    }
+
+    static void book(Connection connection, int account, int amount) throws SQLException {
+        try (PreparedStatement statement = connection.prepareStatement(BOOK)) {
+            statement.setInt(1, amount);
+            statement.setInt(2, account);
+            if (statement.executeUpdate() != 1) {
+                throw new IllegalStateException("there is no account " + account);
+            }
+        }
+    }
+
+    /** What is on all accounts together. */
+    static long sum(Database database) {
+        try (Connection connection = database.connect();
+                Statement statement = connection.createStatement();
+                var rows = statement.executeQuery("select sum(balance) from account")) {
+            rows.next();
+            return rows.getLong(1);
+        } catch (SQLException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package dev.concordat.verification.benchmark;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** A service as anybody would write it: inside a global transaction it takes part, outside of one it just commits. */
+@SpringBootConfiguration
+@EnableAutoConfiguration
+@Import(Bank.Booking.class)
+public class Bank {
+
+    public static void main(String[] arguments) {
+        SpringApplication.run(Bank.class, arguments);
+    }
+
+    /** Its only call. */
+    @RestController
+    static class Booking {
+
+        private final JdbcTemplate jdbc;
+
+        Booking(JdbcTemplate jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @PostMapping("/accounts/{account}/{amount}")
+        @Transactional
+        public void book(@PathVariable int account, @PathVariable int amount) {
+            jdbc.update(Accounts.BOOK, amount, account);
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.participant.GlobalTransactionTemplate;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.HttpComponentsClientHttpRequestFactoryBuilder;
+import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.web.client.RestClient;
+
+/** Calls both banks, in a global transaction or without one: the same services, the same client. */
+final class Calls implements Subject {
+
+    private static final int MOST_CALLERS = 64;
+
+    private final Services services;
+    private final Coordinators coordinators;
+    private final boolean atomic;
+    private final ConfigurableApplicationContext context;
+    private final GlobalTransactionTemplate globally;
+    private final RestClient rest;
+
+    /**
+     * Both are shared with others, and closed by who made them.
+     *
+     * @param properties of the caller, as {@code name=value}
+     */
+    Calls(Services services, Coordinators coordinators, boolean atomic, String... properties) {
+        this.services = services;
+        this.coordinators = coordinators;
+        this.atomic = atomic;
+        this.context = new SpringApplicationBuilder(Caller.class)
+                .web(WebApplicationType.NONE)
+                .properties(properties)
+                .run(
+                        "--spring.main.banner-mode=off",
+                        "--spring.application.name=caller",
+                        "--concordat.coordinator.urls=" + coordinators.urls());
+        this.globally = context.getBean(GlobalTransactionTemplate.class);
+        this.rest = context.getBean(RestClient.Builder.class).build();
+    }
+
+    /** Begins transactions, and has no database. */
+    @SpringBootConfiguration
+    @EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
+    static class Caller {
+
+        /** Usually it has five connections for each service, and most callers would wait for one. */
+        @Bean
+        HttpComponentsClientHttpRequestFactoryBuilder connections() {
+            return ClientHttpRequestFactoryBuilder.httpComponents()
+                    .withConnectionManagerCustomizer(
+                            manager -> manager.setMaxConnPerRoute(MOST_CALLERS).setMaxConnTotal(2 * MOST_CALLERS));
+        }
+    }
+
+    @Override
+    public void transfer(int from, int to) {
+        if (atomic) {
+            globally.execute(transaction -> both(from, to));
+        } else {
+            both(from, to);
+        }
+    }
+
+    private boolean both(int from, int to) {
+        book(services.first(), from, -1);
+        book(services.second(), to, 1);
+        return true;
+    }
+
+    private void book(URI bank, int account, int amount) {
+        rest.post()
+                .uri(bank.resolve("/accounts/" + account + "/" + amount))
+                .retrieve()
+                .toBodilessEntity();
+    }
+
+    @Override
+    public Map<String, ProcessHandle> processes() {
+        Map<String, ProcessHandle> all = new TreeMap<>(services.processes());
+        all.putAll(coordinators.processes());
+        return all;
+    }
+
+    @Override
+    public List<URI> coordinators() {
+        return atomic ? coordinators.addresses() : List.of();
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}

@@ -1,0 +1,87 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.stack.Load;
+import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.stack.StackPlan;
+import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.support.InstalledPostgres;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Profile;
+import dev.concordat.verification.support.Usage;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+
+/**
+ * A bank that is killed while money moves, as in the demo: it starts while the rest of the transfers waits for it. Then once more, when
+ * nothing else is going on.
+ */
+public final class Comeback {
+
+    private static final PrintStream OUT = System.out;
+    private static final int TRANSFERS = 1_000;
+    private static final double KILLED_AFTER = 0.4;
+    private static final int CLIENTS = 16;
+    private static final long SEED = 1;
+    private static final long BETWEEN_LOOKS = 50;
+
+    private Comeback() {}
+
+    /** Prints how long it is away, and who has the processors meanwhile. */
+    public static void main(String[] arguments) throws InterruptedException {
+        Settings settings = Settings.ofSystem();
+        StackPlan plan =
+                new StackPlan(settings.repository(), settings.target().resolve("comeback"), StackPorts.free(3));
+        try (Stack stack = InstalledPostgres.preferredIn(() -> Stack.prepare(plan))) {
+            stack.startCoordinators();
+            stack.startServices();
+            Load load = new Load(stack.transfer().url(), SEED);
+            CompletableFuture<Void> clients =
+                    CompletableFuture.runAsync(() -> load.run(TRANSFERS, CLIENTS), task -> Thread.ofPlatform()
+                            .start(task));
+            while (load.tally().settled() < KILLED_AFTER * TRANSFERS) {
+                Thread.sleep(BETWEEN_LOOKS);
+            }
+            Duration away = killBank(stack, "while " + CLIENTS + " clients go on");
+            Goals.ofCost(settings.target()).note("bank.back.millis", (double) away.toMillis());
+            clients.join();
+            killBank(stack, "when all is idle");
+        }
+    }
+
+    /** Returns how long it is away. */
+    private static Duration killBank(Stack stack, String when) {
+        JavaProcess bank = stack.bankB();
+        Map<String, Duration> before = timesOfOthers(stack);
+        long begin = System.nanoTime();
+        bank.kill();
+        bank.start();
+        bank.awaitReady();
+        Duration away = Duration.ofNanos(System.nanoTime() - begin);
+        Usage used = usage(bank);
+        String others = timesOfOthers(stack).entrySet().stream()
+                .map(other -> other.getKey() + " "
+                        + other.getValue().minus(before.get(other.getKey())).toMillis())
+                .collect(Collectors.joining(", "));
+        OUT.println(Profile.ofStart("a killed bank is ready after " + away.toMillis() + " ms, " + when, used));
+        OUT.println("Meanwhile, in ms of processor time: " + others + "\n");
+        return away;
+    }
+
+    private static Map<String, Duration> timesOfOthers(Stack stack) {
+        Map<String, Duration> times = new LinkedHashMap<>();
+        stack.processes().stream()
+                .filter(process -> !process.equals(stack.bankB()))
+                .forEach(process -> times.put(process.name(), usage(process).cpu()));
+        times.put(Meter.DATABASE, Meter.timeOf(stack.postgres()));
+        times.put("clients", Usage.of(ProcessHandle.current()).cpu());
+        return times;
+    }
+
+    private static Usage usage(JavaProcess process) {
+        return Usage.of(ProcessHandle.of(process.pid()).orElseThrow());
+    }
+}

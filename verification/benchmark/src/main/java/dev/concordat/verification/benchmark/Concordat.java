@@ -1,0 +1,91 @@
+package dev.concordat.verification.benchmark;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.verification.support.Database;
+import java.net.URI;
+import java.util.List;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** Initiator and both databases in one process, like the transaction managers beside it; the coordinators are others. */
+final class Concordat implements Subject {
+
+    private final Coordinators coordinators;
+    private final ConfigurableApplicationContext context;
+    private final GlobalTransactionTemplate globally;
+    private final Local first;
+    private final Local second;
+
+    /** @param coordinators are shared with others, and closed by who made them */
+    Concordat(Database first, Database second, Coordinators coordinators) {
+        this.coordinators = coordinators;
+        this.context = new SpringApplicationBuilder(Application.class)
+                .initializers(fresh -> {
+                    GenericApplicationContext beans = (GenericApplicationContext) fresh;
+                    beans.registerBean("first", HikariDataSource.class, () -> Pools.of(first));
+                    beans.registerBean("second", HikariDataSource.class, () -> Pools.of(second));
+                })
+                .run(
+                        "--spring.main.banner-mode=off",
+                        "--spring.application.name=both",
+                        "--server.port=0",
+                        "--concordat.coordinator.urls=" + coordinators.urls());
+        this.globally = context.getBean(GlobalTransactionTemplate.class);
+        this.first = new Local(context.getBean("first", DataSource.class));
+        this.second = new Local(context.getBean("second", DataSource.class));
+    }
+
+    /** An application with the starter and nothing else. */
+    @SpringBootConfiguration
+    @EnableAutoConfiguration
+    static class Application {}
+
+    /** One database and its local transactions. */
+    private static final class Local {
+
+        private final TransactionTemplate transactions;
+        private final JdbcTemplate jdbc;
+
+        Local(DataSource source) {
+            this.transactions = new TransactionTemplate(new JdbcTransactionManager(source));
+            this.jdbc = new JdbcTemplate(source);
+        }
+
+        void book(int account, int amount) {
+            transactions.executeWithoutResult(status -> jdbc.update(Accounts.BOOK, amount, account));
+        }
+    }
+
+    @Override
+    public void transfer(int from, int to) {
+        globally.execute(transaction -> {
+            first.book(from, -1);
+            second.book(to, 1);
+            return true;
+        });
+    }
+
+    @Override
+    public Map<String, ProcessHandle> processes() {
+        return coordinators.processes();
+    }
+
+    @Override
+    public List<URI> coordinators() {
+        return coordinators.addresses();
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}

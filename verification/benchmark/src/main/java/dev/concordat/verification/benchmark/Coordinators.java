@@ -1,0 +1,80 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessLeash;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** A cluster of the packaged coordinator, each node a process with the settings that it comes with. */
+final class Coordinators implements AutoCloseable {
+
+    /** With which those of its processes begin. */
+    static final String NAME = "coordinator";
+
+    private final ProcessLeash leash;
+    private final List<JavaProcess> nodes;
+
+    Coordinators(int count, Path repository, Path logs) {
+        Path jar = repository.resolve("coordinator/target/concordat-coordinator.jar");
+        try {
+            Path data = Files.createTempDirectory("concordat-benchmark-");
+            this.leash = ProcessLeash.around(data);
+            List<Integer> raft =
+                    IntStream.range(0, count).mapToObj(index -> Ports.free()).toList();
+            String members = IntStream.range(0, count)
+                    .mapToObj(index -> "n" + index + "=127.0.0.1:" + raft.get(index))
+                    .collect(Collectors.joining(","));
+            this.nodes = IntStream.range(0, count)
+                    .mapToObj(index -> {
+                        int port = Ports.free();
+                        String name = "n" + index;
+                        return new JavaProcess(
+                                new JavaProcess.Command(
+                                        name,
+                                        List.of(),
+                                        jar,
+                                        Services.OPTIONS,
+                                        List.of(
+                                                "--server.port=" + port,
+                                                "--concordat.node-id=" + name,
+                                                "--concordat.raft.address=127.0.0.1:" + raft.get(index),
+                                                "--concordat.raft.members=" + members,
+                                                "--concordat.data-dir=" + data.resolve(name)),
+                                        URI.create("http://127.0.0.1:" + port)),
+                                logs.resolve(count + "-" + name + ".log"),
+                                leash);
+                    })
+                    .toList();
+            nodes.forEach(JavaProcess::start);
+            nodes.forEach(JavaProcess::awaitReady);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    List<URI> addresses() {
+        return nodes.stream().map(JavaProcess::url).toList();
+    }
+
+    String urls() {
+        return addresses().stream().map(URI::toString).collect(Collectors.joining(","));
+    }
+
+    Map<String, ProcessHandle> processes() {
+        return Services.handles(NAME, nodes);
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(JavaProcess::stop);
+        leash.close();
+    }
+}

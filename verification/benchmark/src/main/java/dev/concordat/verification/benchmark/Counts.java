@@ -1,0 +1,129 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.support.LocalPostgres;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/** What a transfer sends and forces to a disk, counted: unlike times it does not depend on the machine. */
+final class Counts {
+
+    private static final int TRANSFERS = 100;
+
+    /** Decisions are delivered within it, and whatever the last transfer left behind. */
+    private static final long REST_MILLIS = 1_000;
+
+    /** A connection that rests tells the server only after ten seconds what it has forced to the disk. */
+    private static final long LONG_REST_MILLIS = 10_500;
+
+    private static final Pattern STATEMENT = Pattern.compile("LOG: {2}(statement|execute [^:]*): ");
+    private static final String REQUESTS = "http_server_requests_seconds_count";
+
+    private final LocalPostgres postgres;
+    private final HttpClient http = HttpClient.newHttpClient();
+
+    Counts(LocalPostgres postgres) {
+        this.postgres = postgres;
+    }
+
+    /** A table in Markdown, from one caller who transfers without a pause. */
+    String markdown(String title, Map<String, Subject> subjects) throws Exception {
+        StringBuilder text = new StringBuilder("### " + title + ", counted for one transfer of one caller\n\n"
+                + "| | statements | flushes of PostgreSQL | requests to coordinators | entries of their log"
+                + " | messages with entries between them | their flushes | callbacks |\n"
+                + "|---|---|---|---|---|---|---|---|\n");
+        set("log_statement = 'all'");
+        Thread.sleep(LONG_REST_MILLIS);
+        try {
+            for (Map.Entry<String, Subject> subject : subjects.entrySet()) {
+                text.append("| ").append(subject.getKey());
+                for (double count : countOf(subject.getValue())) {
+                    text.append(String.format(Locale.ROOT, " | %.1f", count / TRANSFERS));
+                }
+                text.append(" |\n");
+            }
+        } finally {
+            set("log_statement = 'none'");
+        }
+        return text.append('\n').toString();
+    }
+
+    /** In the order of the table. */
+    private List<Double> countOf(Subject subject) throws Exception {
+        List<ProcessHandle> nodes = subject.coordinators().isEmpty()
+                ? List.of()
+                : subject.processes().entrySet().stream()
+                        .filter(process -> process.getKey().startsWith(Coordinators.NAME))
+                        .map(Map.Entry::getValue)
+                        .toList();
+        double synced = synced();
+        FlightRecorders recorders = FlightRecorders.start(nodes);
+        Thread.sleep(REST_MILLIS);
+        double statements = statements();
+        double requests = requests(subject);
+        for (int i = 0; i < TRANSFERS; i++) {
+            subject.transfer(Accounts.any(), Accounts.any());
+        }
+        Thread.sleep(REST_MILLIS);
+        double statementsAfter = statements();
+        double requestsAfter = requests(subject);
+        FlightRecorders.Seen seen = recorders.stop();
+        Thread.sleep(LONG_REST_MILLIS);
+        return List.of(
+                statementsAfter - statements,
+                synced() - synced,
+                requestsAfter - requests,
+                (double) seen.entries(),
+                (double) seen.messages(),
+                (double) seen.flushes(),
+                (double) seen.callbacks());
+    }
+
+    private void set(String setting) throws SQLException, InterruptedException {
+        try (Connection connection = postgres.admin().connect();
+                Statement statement = connection.createStatement()) {
+            statement.execute("alter system set " + setting);
+            statement.execute("select pg_reload_conf()");
+        }
+        Thread.sleep(REST_MILLIS);
+    }
+
+    /** Our own questions left out. */
+    private double requests(Subject subject) throws IOException, InterruptedException {
+        double requests = 0;
+        for (URI coordinator : subject.coordinators()) {
+            HttpRequest request = HttpRequest.newBuilder(coordinator.resolve("/actuator/prometheus"))
+                    .build();
+            requests += http.send(request, BodyHandlers.ofLines())
+                    .body()
+                    .filter(line -> line.startsWith(REQUESTS) && !line.contains("/actuator"))
+                    .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                    .sum();
+        }
+        return requests;
+    }
+
+    private double statements() throws IOException {
+        return STATEMENT.matcher(Files.readString(postgres.log())).results().count();
+    }
+
+    private double synced() throws SQLException {
+        try (Connection connection = postgres.admin().connect();
+                Statement statement = connection.createStatement();
+                ResultSet wal = statement.executeQuery("select wal_sync from pg_stat_wal")) {
+            wal.next();
+            return wal.getDouble(1);
+        }
+    }
+}

@@ -1,0 +1,23 @@
+package dev.concordat.verification.benchmark;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.verification.support.Database;
+
+/** Connections to one database, as many for each subject. */
+final class Pools {
+
+    static final int SIZE = 20;
+    static final int PATIENCE_SECONDS = 30;
+
+    private Pools() {}
+
+    static HikariDataSource of(Database database) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(database.url());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
+        pool.setMaximumPoolSize(SIZE);
+        pool.setConnectionTimeout(PATIENCE_SECONDS * 1_000L);
+        return pool;
+    }
+}

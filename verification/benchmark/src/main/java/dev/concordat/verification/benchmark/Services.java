@@ -1,0 +1,116 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessLeash;
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Two banks, each a process with a database of its own. */
+final class Services implements AutoCloseable {
+
+    /**
+     * Of all that is measured, coordinators too: as Java comes, but for a collector for few cores. Its compilers go first where the
+     * system lets them, as for root: among so many busy threads they would take many minutes.
+     */
+    static final List<String> OPTIONS = List.of(
+            "-XX:+UseSerialGC",
+            "-Xmx512m",
+            "-XX:ThreadPriorityPolicy=1",
+            "-XX:CompilerThreadPriority=-15",
+            "--enable-native-access=ALL-UNNAMED");
+
+    private final String delivery;
+    private final ProcessLeash leash;
+    private final List<JavaProcess> banks;
+
+    /** @param delivery value of {@code concordat.participant.delivery} */
+    Services(Database first, Database second, String coordinators, Path logs, String delivery) {
+        this.delivery = delivery;
+        try {
+            Path directory = Files.createTempDirectory("concordat-banks-");
+            this.leash = ProcessLeash.around(directory);
+            Path jar = jar(directory.resolve("bank.jar"));
+            this.banks = List.of(
+                    bank("first", first, coordinators, jar, logs), bank("second", second, coordinators, jar, logs));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        banks.forEach(JavaProcess::start);
+        banks.forEach(JavaProcess::awaitReady);
+    }
+
+    private JavaProcess bank(String name, Database database, String coordinators, Path jar, Path logs) {
+        int port = Ports.free();
+        List<String> arguments = List.of(
+                "--server.port=" + port,
+                "--spring.application.name=" + name + "-" + delivery,
+                "--concordat.participant.delivery=" + delivery,
+                "--spring.datasource.url=" + database.url(),
+                "--spring.datasource.username=" + database.user(),
+                "--spring.datasource.password=" + database.password(),
+                "--spring.datasource.hikari.maximum-pool-size=" + Pools.SIZE,
+                "--concordat.coordinator.urls=" + coordinators);
+        return new JavaProcess(
+                new JavaProcess.Command(
+                        name, List.of(), jar, OPTIONS, arguments, URI.create("http://127.0.0.1:" + port)),
+                logs.resolve(name + "-" + delivery + ".log"),
+                leash);
+    }
+
+    /** Nothing but the way to our own classes and those that they need. */
+    private static Path jar(Path file) throws IOException {
+        Manifest manifest = new Manifest();
+        Attributes attributes = manifest.getMainAttributes();
+        attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        attributes.put(Attributes.Name.MAIN_CLASS, Bank.class.getName());
+        attributes.put(
+                Attributes.Name.CLASS_PATH,
+                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                        .map(entry -> Path.of(entry).toUri().toString())
+                        .collect(Collectors.joining(" ")));
+        new JarOutputStream(Files.newOutputStream(file), manifest).close();
+        return file;
+    }
+
+    /** By their names. */
+    static Map<String, ProcessHandle> handles(String kind, List<JavaProcess> processes) {
+        Map<String, ProcessHandle> handles = new TreeMap<>();
+        for (JavaProcess process : processes) {
+            String name = kind + (processes.size() == 1 ? "" : " " + (handles.size() + 1));
+            ProcessHandle.of(process.pid()).ifPresent(handle -> handles.put(name, handle));
+        }
+        return handles;
+    }
+
+    URI first() {
+        return banks.getFirst().url();
+    }
+
+    URI second() {
+        return banks.getLast().url();
+    }
+
+    Map<String, ProcessHandle> processes() {
+        return handles("service", banks);
+    }
+
+    @Override
+    public void close() {
+        banks.forEach(JavaProcess::stop);
+        leash.close();
+    }
+}

@@ -1,0 +1,112 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.support.Usage;
+import dev.concordat.verification.support.WarmUp;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.stream.LongStream;
+
+/**
+ * What came of some seconds of one subject.
+ *
+ * @param perSecond transfers
+ * @param median of their time, in milliseconds
+ * @param slow the time that one of a hundred takes at least, in milliseconds
+ * @param cpu milliseconds of processor time for one transfer, by whose it is
+ * @param compiling the compilers' part of the processor time of its JVMs
+ * @param flushes of PostgreSQL's log for one transfer
+ * @param failed transfers that threw
+ */
+record Slice(
+        double perSecond,
+        double median,
+        double slow,
+        Map<String, Double> cpu,
+        double compiling,
+        double flushes,
+        long failed) {
+
+    private static final double MILLION = 1e6;
+
+    /** Has so many callers transfer money for so long. */
+    static Slice of(Subject subject, int callers, Duration length, Meter meter) throws InterruptedException {
+        Collection<ProcessHandle> jvms = Meter.jvms(subject).values();
+        List<Usage> used = WarmUp.usages(jvms);
+        Meter.Reading before = meter.read(subject);
+        long start = System.nanoTime();
+        long end = start + length.toNanos();
+        List<Future<Caller>> running = new ArrayList<>();
+        try (ExecutorService threads = Executors.newFixedThreadPool(callers)) {
+            for (int i = 0; i < callers; i++) {
+                running.add(threads.submit(() -> new Caller().run(subject, end)));
+            }
+        }
+        double seconds = (System.nanoTime() - start) / (MILLION * 1_000);
+        Meter.Reading spent = meter.read(subject).since(before);
+        double compiling = WarmUp.compiling(used, WarmUp.usages(jvms));
+        long[] times = running.stream()
+                .flatMapToLong(caller -> Arrays.stream(done(caller).times()))
+                .sorted()
+                .toArray();
+        long failed = running.stream().mapToLong(caller -> done(caller).failed).sum();
+        double count = Math.max(1, times.length);
+        Map<String, Double> cpu = new TreeMap<>();
+        spent.cpu().forEach((who, time) -> cpu.put(who, time.toNanos() / MILLION / count));
+        return new Slice(
+                times.length / seconds,
+                at(times, 0.5),
+                at(times, 0.99),
+                cpu,
+                compiling,
+                spent.flushes() / count,
+                failed);
+    }
+
+    private static Caller done(Future<Caller> caller) {
+        try {
+            return caller.get();
+        } catch (InterruptedException | ExecutionException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static double at(long[] sorted, double share) {
+        return sorted.length == 0 ? Double.NaN : sorted[(int) (share * (sorted.length - 1))] / MILLION;
+    }
+
+    /** One caller, who begins the next transfer when the last one is over. */
+    private static final class Caller {
+
+        private final LongStream.Builder times = LongStream.builder();
+        private long failed;
+
+        Caller run(Subject subject, long end) {
+            long now = System.nanoTime();
+            while (now < end) {
+                long before = now;
+                try {
+                    subject.transfer(Accounts.any(), Accounts.any());
+                    now = System.nanoTime();
+                    times.add(now - before);
+                } catch (Exception refused) {
+                    failed++;
+                    now = System.nanoTime();
+                }
+            }
+            return this;
+        }
+
+        long[] times() {
+            return times.build().toArray();
+        }
+    }
+}

@@ -1,0 +1,90 @@
+package dev.concordat.verification.benchmark;
+
+import dev.concordat.verification.support.Figures;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Medians of all slices, as a table in Markdown.
+ *
+ * @param title what was compared
+ * @param callers how many there were at once
+ */
+record Table(String title, int callers, Map<String, List<Slice>> slices) {
+
+    static double median(List<Slice> slices, ToDoubleFunction<Slice> of) {
+        double[] sorted = slices.stream().mapToDouble(of).sorted().toArray();
+        return sorted[sorted.length / 2];
+    }
+
+    double perSecond(String subject) {
+        return median(slices.getOrDefault(subject, List.of()), Slice::perSecond);
+    }
+
+    /** Transfers a second, beside those of the first subject, round by round. */
+    double share(String subject) {
+        List<Slice> first = slices.values().iterator().next();
+        List<Slice> own = slices.getOrDefault(subject, List.of());
+        double[] shares = new double[own.size()];
+        for (int i = 0; i < shares.length; i++) {
+            shares[i] = own.get(i).perSecond() / first.get(i).perSecond();
+        }
+        Arrays.sort(shares);
+        return shares[shares.length / 2];
+    }
+
+    String markdown() {
+        StringBuilder text = new StringBuilder("### " + title + ", " + callers + (callers == 1 ? " caller" : " callers")
+                + "\n\n"
+                + "| | transfers/s | share | p50 ms | p99 ms | CPU ms for one: all | of these | compilers, of the JVMs'"
+                + " | flushes of PostgreSQL | failed |\n"
+                + "|---|---|---|---|---|---|---|---|---|---|\n");
+        slices.forEach((subject, own) -> text.append(String.format(
+                Locale.ROOT,
+                "| %s | %.0f | %.2f | %.1f | %.1f | %.2f | %s | %.0f %% | %.2f | %d |%n",
+                subject,
+                perSecond(subject),
+                share(subject),
+                median(own, Slice::median),
+                median(own, Slice::slow),
+                median(own, Table::cpu),
+                parts(own),
+                100 * median(own, Slice::compiling),
+                median(own, Slice::flushes),
+                own.stream().mapToLong(Slice::failed).sum())));
+        return text.append('\n').toString();
+    }
+
+    /** What the page of goals needs of it. */
+    void note(Figures figures) {
+        slices.forEach((subject, own) -> {
+            String name = title + "." + subject + "." + callers + ".";
+            figures.note(name.replace(' ', '-') + "rate", perSecond(subject));
+            figures.note(name.replace(' ', '-') + "share", share(subject));
+            figures.note(name.replace(' ', '-') + "p50", median(own, Slice::median));
+            figures.note(name.replace(' ', '-') + "cpu", median(own, Table::ofServices));
+        });
+    }
+
+    /** Of whatever is neither the caller nor the database. */
+    private static double ofServices(Slice slice) {
+        return cpu(slice)
+                - slice.cpu().getOrDefault(Meter.CALLER, 0.0)
+                - slice.cpu().getOrDefault(Meter.DATABASE, 0.0);
+    }
+
+    private static double cpu(Slice slice) {
+        return slice.cpu().values().stream().mapToDouble(Double::doubleValue).sum();
+    }
+
+    private static String parts(List<Slice> slices) {
+        return slices.getFirst().cpu().keySet().stream()
+                .map(who -> String.format(Locale.ROOT, "%s %.2f", who, median(slices, slice -> slice.cpu()
+                        .getOrDefault(who, 0.0))))
+                .collect(Collectors.joining(", "));
+    }
+}

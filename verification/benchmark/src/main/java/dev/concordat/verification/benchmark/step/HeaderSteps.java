@@ -1,0 +1,53 @@
+package dev.concordat.verification.benchmark.step;
+
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.openjdk.jmh.annotations.Benchmark;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.State;
+
+/** The header of a call, and that of its answer, as the two services write and read them. */
+@State(Scope.Benchmark)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.NANOSECONDS)
+public class HeaderSteps {
+
+    private final TransactionHeader call = new TransactionHeader(
+            TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]),
+            Duration.ofSeconds(20),
+            new BranchId("1"));
+    private final BranchesHeader answer = new BranchesHeader(
+            List.of(new BranchesHeader.Entry(new BranchId("1"), new ParticipantName("bank-a"), Vote.PREPARED)));
+    private final String callWritten = call.format();
+    private final String answerWritten = answer.format();
+
+    @Benchmark
+    public String writeCall() {
+        return call.format();
+    }
+
+    @Benchmark
+    public TransactionHeader readCall() {
+        return TransactionHeader.parse(callWritten);
+    }
+
+    @Benchmark
+    public String writeAnswer() {
+        return answer.format();
+    }
+
+    @Benchmark
+    public BranchesHeader readAnswer() {
+        return BranchesHeader.parse(answerWritten);
+    }
+}

@@ -1,0 +1,136 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.concordat</groupId>
+    <artifactId>concordat-verification</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>concordat-verification-bookshop</artifactId>
+  <name>Concordat :: verification :: bookshop</name>
+  <description>An application as anybody writes it, and the atomicity probe made of its parts</description>
+
+  <properties>
+    <!-- The probe: one plan, how many, and from which seed on. -->
+    <probe.seed></probe.seed>
+    <probe.runs>200</probe.runs>
+    <probe.first>1</probe.first>
+    <!-- The probe with killed processes: one plan of how many kills, and how many there are. -->
+    <probe.kills>4</probe.kills>
+    <probe.kills.runs>24</probe.kills.runs>
+  </properties>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-spring-boot-starter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webmvc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-data-jpa</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-restclient</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-webclient</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-cache</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-openfeign</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-support</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-security</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <!-- Starts coordinators, and knows who leads them. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-stack</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <!-- Run as a jar of its own: here only so that the build makes it first. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-coordinator</artifactId>
+      <scope>provided</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- The JVM reads the name of the hosts file once, so it has to be on the command line. -->
+          <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${it.jvm} "-Djdk.net.hosts.file=${project.basedir}/src/test/resources/hosts"</argLine>
+          <systemPropertyVariables>
+            <maven.home>${maven.home}</maven.home>
+            <maven.repo.local>${settings.localRepository}</maven.repo.local>
+            <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+            <probe.seed>${probe.seed}</probe.seed>
+            <probe.runs>${probe.runs}</probe.runs>
+            <probe.first>${probe.first}</probe.first>
+            <probe.kills>${probe.kills}</probe.kills>
+            <probe.kills.runs>${probe.kills.runs}</probe.kills.runs>
+          </systemPropertyVariables>
+        </configuration>
+        <executions>
+          <execution>
+            <goals>
+              <goal>integration-test</goal>
+              <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <!-- mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: the probe alone, for thousands of plans. -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <probe.runs>5000</probe.runs>
+        <probe.kills>20</probe.kills>
+        <probe.kills.runs>5000</probe.kills.runs>
+      </properties>
+    </profile>
+  </profiles>
+</project>

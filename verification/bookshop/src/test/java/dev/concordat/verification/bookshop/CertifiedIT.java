@@ -1,0 +1,185 @@
+package dev.concordat.verification.bookshop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Authority;
+import dev.concordat.verification.support.Certified;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessLeash;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A coordinator, a participant and an initiator that speak with nobody who shows no certificate. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
+class CertifiedIT {
+
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final Authority AUTHORITY = Authority.named("everybody");
+
+    /** Of the same name, so that its certificates are shown to those who want one of the other. */
+    private static final Authority IMPOSTOR = Authority.named("everybody");
+
+    private final Site site = Site.shared();
+    private final String coordinator = "https://127.0.0.1:" + Ports.free();
+
+    @TempDir
+    static Path certificates;
+
+    private JavaProcess node;
+    private Shops branch;
+    private Shops shop;
+
+    @BeforeAll
+    void start() throws IOException {
+        Files.writeString(certificates.resolve("everybody.crt"), AUTHORITY.pem());
+        node = node();
+        node.start();
+        await().atMost(LIMIT)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> status("ops", "/actuator/health/readiness") == 200);
+        // One service receives callbacks and the other one polls, so that both run over mutual TLS.
+        branch = new Shops("mtlsbranch", site, service("mtlsbranch", "concordat.participant.delivery=callback"));
+        shop = new Shops("mtlsshop", site, service("mtlsshop", "bookshop.branch=" + branch.url()));
+    }
+
+    @AfterAll
+    void stop() {
+        Stream.of(shop, branch).filter(each -> each != null).forEach(Shops::close);
+        node.kill();
+    }
+
+    private JavaProcess node() throws IOException {
+        Path data = Files.createTempDirectory("concordat-certified-");
+        List<String> arguments = Stream.concat(
+                        Stream.of(
+                                "server.port=" + URI.create(coordinator).getPort(),
+                                "server.ssl.bundle=own",
+                                "server.ssl.client-auth=need",
+                                "concordat.participants.ssl-bundle=own",
+                                "concordat.participants.allowed-urls=https://127.0.0.1",
+                                "concordat.security.certificates.operators=ops",
+                                "concordat.raft.address=127.0.0.1:" + Ports.free(),
+                                "concordat.data-dir=" + data.resolve("log")),
+                        bundle("n1"))
+                .map(setting -> "--" + setting)
+                .toList();
+        return new JavaProcess(
+                Site.coordinator("certified", arguments, URI.create(coordinator)),
+                Path.of("target/site-logs/certified.log"),
+                ProcessLeash.around(data));
+    }
+
+    /** Its certificate has its name as a participant: a coordinator lets nobody speak for another one. */
+    private String[] service(String name, String... further) {
+        return Stream.of(
+                        Stream.of(
+                                "server.ssl.bundle=own",
+                                "server.ssl.client-auth=need",
+                                "spring.http.clients.ssl.bundle=own",
+                                "concordat.coordinator.urls=" + coordinator,
+                                "concordat.coordinator.ssl-bundle=own"),
+                        bundle(name),
+                        Stream.of(further))
+                .flatMap(settings -> settings)
+                .toArray(String[]::new);
+    }
+
+    private Stream<String> bundle(String name) {
+        AUTHORITY.certify(name).write(certificates, name);
+        return Stream.of(
+                "spring.ssl.bundle.watch.file.quiet-period=200ms",
+                "spring.ssl.bundle.pem.own.reload-on-update=true",
+                "spring.ssl.bundle.pem.own.keystore.certificate=" + certificates.resolve(name + ".crt"),
+                "spring.ssl.bundle.pem.own.keystore.private-key=" + certificates.resolve(name + ".key"),
+                "spring.ssl.bundle.pem.own.truststore.certificate=" + certificates.resolve("everybody.crt"));
+    }
+
+    private int status(String name, String path) throws IOException, InterruptedException {
+        return ask(AUTHORITY.certify(name).trusting(AUTHORITY), path).statusCode();
+    }
+
+    private HttpResponse<String> ask(SSLContext context, String path) throws IOException, InterruptedException {
+        try (HttpClient client = HttpClient.newBuilder().sslContext(context).build()) {
+            return client.send(
+                    HttpRequest.newBuilder(URI.create(coordinator + path)).build(),
+                    HttpResponse.BodyHandlers.ofString());
+        }
+    }
+
+    private Certificate shownByTheNode() throws IOException, InterruptedException {
+        try {
+            return ask(AUTHORITY.certify("ops").trusting(AUTHORITY), "/v1/cluster")
+                    .sslSession()
+                    .orElseThrow()
+                    .getPeerCertificates()[0];
+        } catch (SSLPeerUnverifiedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void sell(String book) throws Exception {
+        shop.bean(Checkout.class).buy(() -> {
+            shop.bean(Sales.class).sell(book);
+            shop.bean(Branch.class).sell(book, Branch.With.REST_CLIENT);
+        });
+    }
+
+    private void assertSold(String book) {
+        await().atMost(LIMIT).until(() -> site.prepared().isEmpty());
+        assertThat(shop.traces(book)).containsExactly("usual.receipt", "usual.sale");
+        assertThat(branch.traces(book)).containsExactly("usual.receipt", "usual.sale", "warehouse.receipt");
+    }
+
+    @Test
+    void aTransactionIsDecidedDeliveredAndKnowsWhoBeganIt() throws Exception {
+        sell("certified");
+
+        assertSold("certified");
+        assertThat(ask(AUTHORITY.certify("ops").trusting(AUTHORITY), "/v1/transactions?status=committed")
+                        .body())
+                .contains("\"participant\":\"mtlsbranch\"");
+    }
+
+    @Test
+    void aRenewedCertificateOfTheNodeIsShownWithoutARestart() throws Exception {
+        Certificate before = shownByTheNode();
+
+        AUTHORITY.certify("n1").write(certificates, "n1");
+
+        await().atMost(LIMIT).until(() -> !shownByTheNode().equals(before));
+        sell("renewed");
+        assertSold("renewed");
+    }
+
+    @Test
+    void strangersAreNotHeard() {
+        for (SSLContext stranger : List.of(
+                Certified.nobodyTrusting(AUTHORITY),
+                AUTHORITY.expired("ops").trusting(AUTHORITY),
+                IMPOSTOR.certify("ops").trusting(AUTHORITY))) {
+            assertThatThrownBy(() -> ask(stranger, "/v1/cluster")).isInstanceOf(IOException.class);
+        }
+    }
+}

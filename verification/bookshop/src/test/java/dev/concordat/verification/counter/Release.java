@@ -1,0 +1,106 @@
+package dev.concordat.verification.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.concordat.verification.support.ProcessLeash;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The jars of a released version, built from the Git history of this repository. They are kept in {@code target/releases}, so
+ * each version is built once.
+ */
+record Release(Path directory) {
+
+    private static final Path REPOSITORY = Path.of(System.getProperty("concordat.repository", "../.."));
+    private static final Path LOG = Path.of("target/site-logs/release-build.log");
+    private static final long LIMIT_MINUTES = 20;
+
+    private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
+    private static final List<String> STARTER = List.of(
+            "participant-starter/target/concordat-spring-boot-starter-0.1.0-SNAPSHOT.jar",
+            "protocol/target/concordat-protocol-0.1.0-SNAPSHOT.jar",
+            "db-migrations/target/concordat-db-migrations-0.1.0-SNAPSHOT.jar");
+
+    /** Builds the commit if necessary. Skips the test in a source archive or a shallow clone, which lack the commit. */
+    static Release of(String commit) throws IOException, InterruptedException {
+        Release release = new Release(Path.of("target/releases", commit).toAbsolutePath());
+        if (!Files.exists(release.directory)) {
+            release.build(commit);
+        }
+        return release;
+    }
+
+    Path coordinator() {
+        return kept(COORDINATOR);
+    }
+
+    /** The starter and the modules that it depends on. */
+    List<Path> starter() {
+        return STARTER.stream().map(this::kept).toList();
+    }
+
+    private Path kept(String jar) {
+        return directory.resolve(Path.of(jar).getFileName());
+    }
+
+    private void build(String commit) throws IOException, InterruptedException {
+        Files.createDirectories(LOG.getParent());
+        Path source = Files.createTempDirectory("concordat-release-");
+        String archive = source.resolve("source.tar").toString();
+        try (ProcessLeash leash = ProcessLeash.around(source)) {
+            assumeTrue(
+                    Files.exists(REPOSITORY.resolve(".git"))
+                            && run(REPOSITORY, List.of("git", "archive", "-o", archive, commit), leash),
+                    "Release " + commit + " is not in the Git history; test it in a full clone");
+            assertThat(run(source, List.of("tar", "-xf", archive), leash) && run(source, maven(), leash))
+                    .as("release %s was built; see %s", commit, LOG)
+                    .isTrue();
+            Release draft =
+                    new Release(Files.createTempDirectory(Files.createDirectories(directory.getParent()), "draft-"));
+            Files.copy(source.resolve(COORDINATOR), draft.coordinator());
+            for (String jar : STARTER) {
+                Files.copy(source.resolve(jar), draft.kept(jar));
+            }
+            Files.move(draft.directory, directory);
+        }
+    }
+
+    /** Without the tests and static checks that the release has already passed. */
+    private static List<String> maven() {
+        String home = System.getProperty("maven.home");
+        List<String> command = new ArrayList<>(List.of(
+                home == null ? "mvn" : home + "/bin/mvn",
+                "--batch-mode",
+                "--no-transfer-progress",
+                "--projects=coordinator,participant-starter",
+                "--also-make",
+                "-Dmaven.test.skip",
+                "-Dspotless.check.skip",
+                "-Derror-prone.checks=-XepDisableAllChecks",
+                "package"));
+        String repository = System.getProperty("maven.repo.local");
+        if (repository != null) {
+            command.add("-Dmaven.repo.local=" + repository);
+        }
+        return command;
+    }
+
+    private static boolean run(Path directory, List<String> command, ProcessLeash leash)
+            throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(LOG.toFile()));
+        // Set by the Maven that runs this test, and would point the other one at this checkout.
+        builder.environment().keySet().removeAll(List.of("MAVEN_PROJECTBASEDIR", "MAVEN_CMD_LINE_ARGS"));
+        Process process = builder.start();
+        leash.hold(process);
+        return process.waitFor(LIMIT_MINUTES, TimeUnit.MINUTES) && process.exitValue() == 0;
+    }
+}

@@ -1,0 +1,115 @@
+package dev.concordat.verification.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessLeash;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A service with a released starter and one with this build's starter share transactions, under a coordinator of either version.
+ * Neither has a setting that selects how phase two is delivered. {@code -Dreleases} lists the commits to test.
+ */
+@Tag("long")
+class ReleasedVersionsIT {
+
+    private static final Duration LIMIT = Duration.ofSeconds(30);
+
+    /** This release predates conversations. */
+    private static final String FIRST_RELEASE = "d2658bf";
+
+    static Stream<String> releases() {
+        return Stream.of(System.getProperty("releases", "ed79d6b0").split(","));
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void releasedStarterWorksWithThisCoordinator(String commit) throws Exception {
+        assertBothStartersWork(commit, Site.shared().coordinator(), "upgraded");
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void thisStarterWorksWithReleasedCoordinator(String commit) throws Exception {
+        Path jar = Release.of(commit).coordinator();
+        Path data = Files.createTempDirectory("concordat-released-");
+        URI url = URI.create("http://127.0.0.1:" + Ports.free());
+        Map<String, String> settings = Map.of(
+                "server.port", String.valueOf(url.getPort()),
+                "concordat.raft.address", "127.0.0.1:" + Ports.free(),
+                "concordat.data-dir", data.resolve("log").toString());
+        try (ProcessLeash leash = ProcessLeash.around(data)) {
+            ServiceProcess.awaitReady(
+                    ServiceProcess.start("coordinator-" + commit, jar, List.of(), settings, url, leash));
+
+            assertBothStartersWork(commit, url, "released");
+        }
+    }
+
+    private static void assertBothStartersWork(String commit, URI coordinator, String prefix) throws Exception {
+        try (CounterServices released = new CounterServices(Release.of(commit));
+                CounterServices current = new CounterServices()) {
+            List<CounterDatabase> counters = Stream.of("old", "new")
+                    .map(age -> CounterDatabase.create(prefix + "_" + commit + "_" + age))
+                    .toList();
+            JavaProcess older = start(released, counters.getFirst(), coordinator);
+            JavaProcess newer = start(current, counters.getLast(), coordinator);
+            Stream.of(older, newer).forEach(ServiceProcess::awaitReady);
+
+            int commits = 0;
+            for (JavaProcess initiator : List.of(older, newer)) {
+                JavaProcess callee = initiator.equals(older) ? newer : older;
+                assertThat(current.call(initiator, "/commit", callee).get()).isEqualTo(200);
+                awaitValue(counters, ++commits);
+                assertThat(current.call(initiator, "/roll-back", callee).get()).isEqualTo(500);
+                awaitValue(counters, commits);
+                if (!commit.startsWith(FIRST_RELEASE)) {
+                    assertThat(current.call(initiator, "/conversation", callee).get())
+                            .isEqualTo(200);
+                    awaitValue(counters, ++commits);
+                }
+            }
+            for (CounterDatabase counter : counters) {
+                await().atMost(LIMIT).untilAsserted(() -> assertThat(Site.statuses(coordinator, counter.participant()))
+                        .containsOnly("committed", "aborted"));
+            }
+        }
+    }
+
+    /** With a long grace period, so that recovery cannot make up for a phase two that is not delivered. */
+    private static JavaProcess start(CounterServices services, CounterDatabase counter, URI coordinator) {
+        int port = Ports.free();
+        return services.start(
+                counter,
+                URI.create("http://127.0.0.1:" + port),
+                Map.of(
+                        "server.address",
+                        "127.0.0.1",
+                        "server.port",
+                        String.valueOf(port),
+                        "concordat.coordinator.urls",
+                        coordinator.toString(),
+                        "concordat.recovery.grace",
+                        "5m"));
+    }
+
+    private static void awaitValue(List<CounterDatabase> counters, int value) {
+        await().atMost(LIMIT).untilAsserted(() -> assertThat(counters).allSatisfy(counter -> {
+            assertThat(counter.prepared()).isEmpty();
+            assertThat(counter.value()).isEqualTo(value);
+        }));
+    }
+}

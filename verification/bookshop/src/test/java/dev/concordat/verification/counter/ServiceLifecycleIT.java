@@ -1,0 +1,94 @@
+package dev.concordat.verification.counter;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.site.Deployment;
+import dev.concordat.verification.site.Host;
+import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.JavaProcess;
+import java.net.URI;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Phase two is available from the first transaction of a process to its last one, with or without a web server. */
+class ServiceLifecycleIT {
+
+    @AutoClose
+    private final CounterServices services = new CounterServices();
+
+    @Test
+    void jobWithoutWebServerLosesNoUpdateAndLeavesNothingOpen() {
+        CounterDatabase counter = CounterDatabase.create("job");
+        Map<String, String> settings = Deployment.worker();
+        settings.put(CounterApplication.IN_RUNNER, "3");
+
+        JavaProcess job = services.start(counter, URI.create("none:job"), settings);
+        job.awaitEnd(ServiceProcess.LIMIT);
+
+        assertThat(job.exitCode()).hasValue(0);
+        assertCompleted(counter, 3);
+    }
+
+    @Test
+    void transactionsDuringStartupLoseNoUpdate() {
+        CounterDatabase counter = CounterDatabase.create("startup");
+        Deployment deployment = new Deployment(Host.SHOP, "/shop/");
+        Map<String, String> settings = deployment.settings();
+        settings.put(CounterApplication.IN_POST_CONSTRUCT, "3");
+        settings.put(CounterApplication.IN_RUNNER, "3");
+
+        ServiceProcess.awaitReady(services.start(counter, deployment.url(), settings));
+
+        assertCompleted(counter, 6);
+    }
+
+    @Test
+    void sigtermDuringARequestLeavesNothingPreparedAtInitiatorOrCallee() throws Exception {
+        CounterDatabase shopCounter = CounterDatabase.create("sigterm_shop");
+        CounterDatabase stockCounter = CounterDatabase.create("sigterm_stock");
+        JavaProcess shop = start(shopCounter, new Deployment(Host.SHOP, "/shop/"));
+        JavaProcess stock = start(stockCounter, new Deployment(Host.STOCK, "/stock"));
+        List<JavaProcess> both = List.of(shop, stock);
+        both.forEach(ServiceProcess::awaitReady);
+
+        Future<Integer> status;
+        try (Connection lock = stockCounter.lock()) {
+            status = services.call(shop, "/commit", stock);
+            stockCounter.awaitBlockedIncrement();
+            both.forEach(JavaProcess::terminate);
+            await().atMost(ServiceProcess.LIMIT)
+                    .until(() -> !ServiceProcess.isReady(shop) && !ServiceProcess.isReady(stock));
+            lock.rollback();
+        }
+
+        assertThat(status.get()).isEqualTo(200);
+        both.forEach(process -> process.awaitEnd(ServiceProcess.LIMIT));
+        assertCompleted(shopCounter, 1);
+        assertCompleted(stockCounter, 1);
+    }
+
+    private JavaProcess start(CounterDatabase counter, Deployment deployment) {
+        Map<String, String> settings = deployment.settings();
+        // The test holds the lock for as long as the processes need to react to the signal.
+        settings.put("concordat.participant.lock-timeout", "0");
+        settings.put("concordat.timeout", "2m");
+        settings.put("concordat.participant.drain", "20s");
+        return services.start(counter, deployment.url(), settings);
+    }
+
+    private static void assertCompleted(CounterDatabase counter, int transactions) {
+        assertThat(counter.prepared()).isEmpty();
+        assertThat(counter.value()).isEqualTo(transactions);
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(Site.statuses(Site.shared().coordinator(), counter.participant()))
+                        .isEqualTo(Collections.nCopies(transactions, "committed")));
+    }
+}

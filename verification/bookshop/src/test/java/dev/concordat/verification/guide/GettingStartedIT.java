@@ -1,0 +1,130 @@
+package dev.concordat.verification.guide;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
+import java.io.IOException;
+import java.io.StringReader;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.IntStream;
+import javax.tools.ToolProvider;
+import javax.xml.parsers.DocumentBuilderFactory;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.io.DefaultResourceLoader;
+import org.w3c.dom.Document;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.InputSource;
+
+/** The page for newcomers: its bank is compiled and runs twice, and its calls give what it says. Docker and Maven are ours. */
+@Tag("long")
+class GettingStartedIT {
+
+    private static final Page PAGE = Page.of("getting-started.md");
+    private static final String CLASS_PATH =
+            System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
+
+    /** South starts first and never calls North. */
+    private static final String UNUSED_PORT = "0";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void moneyArrivesInBothDatabasesOrInNone() throws Exception {
+        Path source = Files.writeString(directory.resolve("Bank.java"), PAGE.file("src/main/java/bank/Bank.java"));
+        Path settings = Files.writeString(
+                directory.resolve("application.yaml"), PAGE.file("src/main/resources/application.yaml"));
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(
+                                null,
+                                null,
+                                null,
+                                "-parameters",
+                                "-d",
+                                directory.toString(),
+                                "-cp",
+                                CLASS_PATH,
+                                source.toString()))
+                .isZero();
+
+        Site site = Site.shared();
+        try (URLClassLoader classes = new URLClassLoader(
+                        new URL[] {directory.toUri().toURL()}, getClass().getClassLoader());
+                ConfigurableApplicationContext south = bank("south", UNUSED_PORT, classes, settings, site);
+                ConfigurableApplicationContext north = bank("north", port(south), classes, settings, site)) {
+            List<String> blocks = PAGE.commands("4. Send money");
+            assertThat(blocks).hasSize(2);
+            assertThat(typed(blocks.getFirst(), north, south)).endsWith("70130");
+            assertThat(typed(blocks.getLast(), north, south)).contains("500").endsWith("70130");
+        }
+        assertThat(site.prepared()).isEmpty();
+    }
+
+    /** As the page starts it, but for addresses. */
+    private static ConfigurableApplicationContext bank(
+            String name, String otherPort, ClassLoader classes, Path settings, Site site)
+            throws ClassNotFoundException {
+        Database database = site.createDatabase("guide_" + name);
+        return new SpringApplicationBuilder(classes.loadClass("bank.Bank"))
+                .resourceLoader(new DefaultResourceLoader(classes))
+                .run(
+                        "--spring.config.location=classpath:/application.properties," + settings.toUri(),
+                        "--spring.application.name=" + name,
+                        "--server.port=0",
+                        "--bank.other=http://127.0.0.1:" + otherPort,
+                        "--spring.datasource.url=" + database.url(),
+                        "--spring.datasource.username=" + database.user(),
+                        "--spring.datasource.password=" + database.password(),
+                        "--concordat.coordinator.urls=" + site.coordinator());
+    }
+
+    /** What the commands print. */
+    private static String typed(
+            String commands, ConfigurableApplicationContext north, ConfigurableApplicationContext south)
+            throws IOException, InterruptedException {
+        String here = commands.replace(":9001", ":" + port(north)).replace(":9002", ":" + port(south));
+        Process shell = new ProcessBuilder("bash", "-c", here)
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).isZero();
+        return said;
+    }
+
+    private static String port(ConfigurableApplicationContext bank) {
+        return bank.getEnvironment().getRequiredProperty("local.server.port");
+    }
+
+    /** Its dependencies are those that this test has compiled and run the bank with. */
+    @Test
+    void thePomIsRight() throws Exception {
+        Document pom = DocumentBuilderFactory.newDefaultInstance()
+                .newDocumentBuilder()
+                .parse(new InputSource(new StringReader(PAGE.file("pom.xml"))));
+        assertThat(pom.getElementsByTagName("version").item(0).getTextContent())
+                .isEqualTo(SpringBootVersion.getVersion());
+
+        NodeList dependencies = pom.getElementsByTagName("dependency");
+        assertThat(dependencies.getLength()).isPositive();
+        String jars = CLASS_PATH.replace("participant-starter/target/classes", "/concordat-spring-boot-starter-");
+        assertThat(IntStream.range(0, dependencies.getLength())
+                        .mapToObj(i -> (Element) dependencies.item(i))
+                        .map(dependency -> dependency
+                                .getElementsByTagName("artifactId")
+                                .item(0)
+                                .getTextContent()))
+                .allSatisfy(artifact -> assertThat(jars).contains("/" + artifact + "-"));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.concordat.verification.guide;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A page of the docs with files to write and commands to type. */
+record Page(String text) {
+
+    private static final Path DOCS =
+            Path.of(System.getProperty("concordat.repository", "../..")).resolve("docs");
+
+    static Page of(String name) {
+        try {
+            return new Page(Files.readString(DOCS.resolve(name)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The content of a file: the block after the line that ends with its name. */
+    String file(String name) {
+        Matcher block = Pattern.compile("`" + Pattern.quote(name) + "`:\n\n```[a-z]+\n(.*?)```", Pattern.DOTALL)
+                .matcher(text);
+        if (!block.find()) {
+            throw new AssertionError("the page has no " + name);
+        }
+        return block.group(1);
+    }
+
+    /** The blocks of commands below a heading. */
+    List<String> commands(String heading) {
+        int start = text.indexOf("\n## " + heading + "\n");
+        if (start < 0) {
+            throw new AssertionError("the page has no heading " + heading);
+        }
+        int end = text.indexOf("\n## ", start + 1);
+        return Pattern.compile("\n```\n(.*?)```\n", Pattern.DOTALL)
+                .matcher(text.substring(start, end))
+                .results()
+                .map((MatchResult block) -> block.group(1))
+                .toList();
+    }
+}

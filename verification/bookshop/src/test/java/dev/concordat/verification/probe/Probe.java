@@ -1,0 +1,94 @@
+package dev.concordat.verification.probe;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Runs plans, waits until all has come to rest, and lets the oracle judge. */
+final class Probe {
+
+    private static final int AT_ONCE = 4;
+
+    /** How long a branch may stay prepared or open after the last plan of a batch. */
+    private static final Duration REST = Duration.ofSeconds(10);
+
+    private final ProbeBed bed;
+    private final SequentialIncrements increments;
+    private final AtomicLong runs = new AtomicLong();
+
+    Probe(ProbeBed bed) {
+        this.bed = bed;
+        this.increments = new SequentialIncrements(bed);
+    }
+
+    /**
+     * A plan that was run.
+     *
+     * @param events what failed in it
+     * @param violations what the oracle says
+     */
+    record Run(Plan plan, History history, List<String> events, List<String> violations) {
+
+        /** Whether who began it was told that it is committed. */
+        boolean returned() {
+            return history.scopes()
+                            .getOrDefault(0, new History.GlobalScope("", History.View.FAILED))
+                            .view()
+                    == History.View.RETURNED;
+        }
+
+        /** All that helps to understand it. */
+        String told() {
+            return plan.printed() + "\n  what failed:\n    " + String.join("\n    ", events) + "\n  violations:\n    "
+                    + String.join("\n    ", violations);
+        }
+    }
+
+    /** Runs the plans, several at a time and alongside sequential increments, and verifies each. */
+    List<Run> run(List<Plan> plans) {
+        return run(plans, false);
+    }
+
+    /** The same, but the stock is restarted by SIGTERM when half of the plans have begun. */
+    List<Run> runWithRestart(List<Plan> plans) {
+        return run(plans, true);
+    }
+
+    private List<Run> run(List<Plan> plans, boolean restart) {
+        List<Journal> journals = new ArrayList<>();
+        List<Runnable> tasks = new ArrayList<>();
+        for (Plan plan : plans) {
+            Journal journal = bed.begin("r" + runs.incrementAndGet());
+            journals.add(journal);
+            tasks.add(() -> bed.run(plan, journal));
+        }
+        if (restart) {
+            tasks.add(plans.size() / 2, bed::restartStock);
+        }
+        tasks.add(plans.size() / 3, () -> increments.run(!restart));
+        runAll(tasks);
+        List<Run> judged = new Judging(bed, bed::gone, REST).judge(plans, journals, !restart);
+        journals.forEach(bed::end);
+        increments.verify();
+        return judged;
+    }
+
+    private static void runAll(List<Runnable> tasks) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE)) {
+            List<Future<?>> all = tasks.stream().<Future<?>>map(threads::submit).toList();
+            for (Future<?> one : all) {
+                one.get();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException(e);
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the probe itself failed", e);
+        }
+    }
+}

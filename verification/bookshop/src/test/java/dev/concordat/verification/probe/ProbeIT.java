@@ -1,0 +1,97 @@
+package dev.concordat.verification.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Generated applications in a {@linkplain ProbeBed deployed shape}, with a real PostgreSQL and a real coordinator: no row without
+ * its decision, nothing prepared 10 s later, and no lost update.
+ */
+class ProbeIT {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProbeIT.class);
+    private static final int BATCH = 50;
+
+    /** The second batch of so many plans includes a restart. */
+    private static final int RESTART_EVERY = 500;
+
+    private static final int SHRINKING_TRIALS = 40;
+
+    @Test
+    void nothingOfATransactionStaysThatItsDecisionDoesNotSay() throws IOException {
+        List<Long> seeds = seeds();
+        long start = System.nanoTime();
+        List<Probe.Run> wrong = new ArrayList<>();
+        int committed = 0;
+        try (ProbeBed bed = new ProbeBed()) {
+            Probe probe = new Probe(bed);
+            long ready = System.nanoTime();
+            for (int from = 0; from < seeds.size(); from += BATCH) {
+                List<Plan> plans = seeds.subList(from, Math.min(from + BATCH, seeds.size())).stream()
+                        .map(ProbeIT::plan)
+                        .toList();
+                List<Probe.Run> runs = from % RESTART_EVERY == BATCH ? probe.runWithRestart(plans) : probe.run(plans);
+                runs.stream().filter(run -> !run.violations().isEmpty()).forEach(run -> {
+                    // Shrinking may take minutes, and an interrupted test would lose the seed.
+                    LOG.error("Plan violates the oracle: {}", run.told());
+                    wrong.add(run);
+                });
+                committed += (int) runs.stream().filter(Probe.Run::returned).count();
+            }
+            LOG.warn(
+                    "{} plans, {} of them committed, {} wrong, in {} s after {} s of starting",
+                    seeds.size(),
+                    committed,
+                    wrong.size(),
+                    (System.nanoTime() - ready) / 1_000_000_000,
+                    (ready - start) / 1_000_000_000);
+            assertThat(wrong).withFailMessage(() -> report(probe, wrong)).isEmpty();
+        }
+        // A probe of nothing but aborts would find no lost row.
+        assertThat(committed).isGreaterThan(seeds.size() / 10);
+    }
+
+    private static List<Long> seeds() {
+        String named = System.getProperty("probe.seed", "");
+        if (!named.isBlank()) {
+            return Stream.of(named.split(",")).map(Long::valueOf).toList();
+        }
+        int runs = Integer.parseInt(System.getProperty("probe.runs", "100"));
+        long first = Long.parseLong(System.getProperty("probe.first", "1"));
+        return LongStream.range(first, first + runs).boxed().toList();
+    }
+
+    private static Plan plan(long seed) {
+        return new PlanDraw(seed, Repertoire.chosen()).draw();
+    }
+
+    private static String report(Probe probe, List<Probe.Run> wrong) {
+        StringBuilder text = new StringBuilder(wrong.size() + " plans went wrong, seeds "
+                + wrong.stream().map(run -> run.plan().seed()).toList());
+        Probe.Run first = wrong.getFirst();
+        Plan smallest = new Shrinking(
+                        plan -> !probe.run(List.of(plan))
+                                .getFirst()
+                                .violations()
+                                .isEmpty(),
+                        SHRINKING_TRIALS)
+                .smallest(first.plan());
+        text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
+                .append(" -Dprobe.seed=")
+                .append(first.plan().seed())
+                .append("\n")
+                .append(first.told())
+                .append("\n\nAs small as it still fails:\n")
+                .append(smallest.printed());
+        wrong.stream().skip(1).limit(20).forEach(run -> text.append("\n\n").append(run.told()));
+        return text.append('\n').toString();
+    }
+}

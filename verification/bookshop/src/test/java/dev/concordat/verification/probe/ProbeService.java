@@ -1,0 +1,79 @@
+package dev.concordat.verification.probe;
+
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.autoconfigure.ConcordatProperties;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import java.util.List;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+
+/** A service of the probe as a process of its own, which may be killed at any moment. */
+@Configuration(proxyBeanMethods = false)
+@Import(ProbeService.Begin.class)
+class ProbeService {
+
+    /** Where the desk listens. */
+    private static final String DESK = "probe.desk";
+    /** Its place, which it has in common with those before and after it. */
+    private static final String PLACE = "probe.place";
+
+    /** With settings as arguments. */
+    public static void main(String[] arguments) {
+        new SpringApplicationBuilder(ProbeApplication.class, ProbeService.class).run(arguments);
+    }
+
+    /** The JVM options that connect such a process to the probe. */
+    static List<String> options(Desk desk, String place) {
+        return List.of(
+                "-D" + DESK + "=" + desk.port(),
+                "-D" + PLACE + "=" + place,
+                "-D" + FaultyWays.PORT_PROPERTY + "=" + FaultyWays.PORT,
+                "-D" + FaultyWays.NOBODY_PROPERTY + "=" + FaultyWays.NOBODY);
+    }
+
+    /** The name of one life of it. */
+    static String name(String place, long pid) {
+        return place + "/" + pid;
+    }
+
+    @Bean
+    static Line desk() {
+        Line line = new Line(
+                Integer.getInteger(DESK),
+                name(System.getProperty(PLACE, ""), ProcessHandle.current().pid()));
+        Runs.keptAt(line);
+        return line;
+    }
+
+    @Bean
+    static PhaseTwo phaseTwo(BranchResource resource, Line desk, ConcordatProperties properties) {
+        return new PhaseTwo(
+                new PhaseTwoMoments(resource, desk),
+                properties.phaseTwo().poolSize(),
+                properties.phaseTwo().patience());
+    }
+
+    /** Where plans begin, and whether it can work. */
+    @RestController
+    static class Begin {
+        private final Interpreter interpreter;
+
+        Begin(Interpreter interpreter) {
+            this.interpreter = interpreter;
+        }
+
+        @PostMapping("/begin/{run}/{seed}")
+        void begin(@PathVariable("run") String run, @PathVariable("seed") long seed) {
+            interpreter.run(new PlanDraw(seed, Repertoire.chosen()).draw(), Runs.of(run));
+        }
+
+        @GetMapping("/actuator/health/readiness")
+        void ready() {}
+    }
+}

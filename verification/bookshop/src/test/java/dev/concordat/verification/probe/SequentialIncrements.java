@@ -1,0 +1,40 @@
+package dev.concordat.verification.probe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import org.springframework.web.client.RestClientException;
+
+/** Checks that no update is lost in read-then-write transactions that run one after the other. Thread-safe. */
+final class SequentialIncrements {
+
+    private static final int PER_RUN = 10;
+
+    private final ProbeBed bed;
+    private int committed;
+
+    SequentialIncrements(ProbeBed bed) {
+        this.bed = bed;
+    }
+
+    /** @param calm whether all services stay up, so that every transaction must commit */
+    synchronized void run(boolean calm) {
+        for (int i = 0; i < PER_RUN; i++) {
+            try {
+                bed.increment();
+                committed++;
+            } catch (RestClientException | GlobalTransactionAbortedException e) {
+                if (calm) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    /** To be called when nothing is prepared any more. */
+    synchronized void verify() {
+        assertThat(bed.counters())
+                .as("counters after %d committed increments", committed)
+                .allSatisfy((service, value) -> assertThat(value).isEqualTo(committed));
+    }
+}

@@ -1,0 +1,63 @@
+package dev.concordat.verification.site;
+
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.UnpackedJar;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Runs a {@link ServiceJar} as a process that may have a host name and a context path. */
+public final class ServiceProcess {
+
+    /** For a start or a graceful shutdown on a busy machine. */
+    public static final Duration LIMIT = Duration.ofMinutes(4);
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private ServiceProcess() {}
+
+    /** Starts it without waiting. Its output goes to {@code target/site-logs}. */
+    public static JavaProcess start(
+            String name, Path jar, List<String> options, Map<String, String> settings, URI url, ProcessLeash leash) {
+        List<String> all = Stream.of(UnpackedJar.SMALL, Host.jvmOptions(), options)
+                .flatMap(List::stream)
+                .toList();
+        JavaProcess process = new JavaProcess(
+                new JavaProcess.Command(name, List.of(), jar, all, Deployment.arguments(settings), url),
+                Path.of("target/site-logs", name + ".log"),
+                leash);
+        process.start();
+        return process;
+    }
+
+    /** Waits until the readiness probe below its context path succeeds. */
+    public static void awaitReady(JavaProcess process) {
+        await(process.name() + " is ready; see " + process.log())
+                .atMost(LIMIT)
+                .failFast(process.name() + " exited; see " + process.log(), () -> !process.isAlive())
+                .until(() -> isReady(process));
+    }
+
+    /** Whether the readiness probe succeeds now. */
+    public static boolean isReady(JavaProcess process) throws InterruptedException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(process.url() + "/actuator/health/readiness"))
+                .timeout(Duration.ofSeconds(5))
+                .build();
+        try {
+            return HTTP.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() == 200;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,103 @@
+package dev.concordat.verification.chaos.crash;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The places at which processes are ended or broken are in the code: whoever moves a method finds out before the matrix waits in vain. */
+class PlacesTest {
+
+    private static final Pattern PLACE =
+            Pattern.compile("CLASS (dev\\.concordat\\.[\\w.]+)\\s+METHOD (\\w+)", Pattern.MULTILINE);
+    private static final Pattern PARAMETER = Pattern.compile("reached\\(\"\\w+\", \\$(\\d)");
+    private static final List<Path> SOURCES = List.of(
+            Path.of("../../coordinator/src/main/java"),
+            Path.of("../../participant-starter/core/src/main/java"),
+            Path.of("../transfer/src/main/java"));
+
+    @ParameterizedTest
+    @EnumSource
+    void aCrashPointIsInTheCode(CrashPoint point) {
+        assertThat(missing(point.rule())).isEmpty();
+    }
+
+    /** Otherwise the rule is left out, and its point is never reached. */
+    @ParameterizedTest
+    @EnumSource
+    void whatACrashPointLooksAtIsAParameterThere(CrashPoint point) {
+        Matcher place = PLACE.matcher(point.rule());
+        Matcher parameter = PARAMETER.matcher(point.rule());
+
+        if (place.find() && parameter.find()) {
+            assertThat(Integer.parseInt(parameter.group(1)))
+                    .isLessThanOrEqualTo(mostParameters(place.group(1), place.group(2)));
+        }
+    }
+
+    private static int mostParameters(String type, String method) {
+        String source = source(type);
+        return declarations(source, method)
+                .results()
+                .mapToInt(found -> parameters(source, found.end()))
+                .max()
+                .orElse(0);
+    }
+
+    /** Of the method whose parenthesis was opened there. */
+    private static int parameters(String source, int begin) {
+        String list = source.substring(begin, source.indexOf(')', begin)).replaceAll("<[^<>]*(<[^<>]*>[^<>]*)*>", "");
+        return list.isBlank() ? 0 : list.split(",", -1).length;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NegativeControlsIT", "CoordinatorRows", "ParticipantRows", "DatabaseRows"})
+    void whatIsBrokenOnPurposeIsInTheCode(String test) throws IOException {
+        Path source = Path.of("src/test/java/dev/concordat/verification/chaos/crash", test + ".java");
+
+        assertThat(missing(Files.readString(source))).isEmpty();
+    }
+
+    private static List<String> missing(String rules) {
+        return PLACE.matcher(rules)
+                .results()
+                .filter(place -> !isThere(place.group(1), place.group(2)))
+                .map(place -> place.group(1) + "." + place.group(2))
+                .toList();
+    }
+
+    private static boolean isThere(String type, String method) {
+        return declarations(source(type), method).find();
+    }
+
+    private static Matcher declarations(String source, String method) {
+        return Pattern.compile("^    (?! )[^=;]*\\b" + method + "\\(", Pattern.MULTILINE)
+                .matcher(source);
+    }
+
+    /** Empty if there is none. */
+    private static String source(String type) {
+        Path file = Path.of(type.replace('.', '/') + ".java");
+        return SOURCES.stream()
+                .map(root -> root.resolve(file))
+                .filter(Files::exists)
+                .map(PlacesTest::read)
+                .findFirst()
+                .orElse("");
+    }
+
+    private static String read(Path file) {
+        try {
+            return Files.readString(file);
+        } catch (IOException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Tests of how gaps between answers are measured. */
+@NullMarked
+package dev.concordat.verification.chaos.failover;
+
+import org.jspecify.annotations.NullMarked;

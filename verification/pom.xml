@@ -1,0 +1,44 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+  xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>dev.concordat</groupId>
+    <artifactId>concordat</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+  </parent>
+  <artifactId>concordat-verification</artifactId>
+  <packaging>pom</packaging>
+  <name>Concordat :: verification</name>
+  <properties>
+    <maven.install.skip>true</maven.install.skip>
+  </properties>
+
+  <modules>
+    <module>support</module>
+  </modules>
+
+  <profiles>
+    <profile>
+      <id>all-modules</id>
+      <activation><activeByDefault>true</activeByDefault></activation>
+      <modules>
+        <module>stack</module>
+        <module>bookshop</module>
+        <module>chaos</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>benchmark</id>
+      <modules>
+        <module>stack</module>
+        <module>benchmark</module>
+        <module>chaos</module>
+      </modules>
+    </profile>
+    <!-- Switches the default profile off. -->
+    <profile>
+      <id>quick</id>
+    </profile>
+  </profiles>
+</project>

@@ -1,0 +1,143 @@
+package dev.concordat.verification.stack;
+
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.OneAtATime;
+import dev.concordat.verification.support.ProcessLeash;
+import dev.concordat.verification.support.UnpackedJar;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * A coordinator, a bank and the transfer service move money while Java takes notes, once for each build of their jars. What starts
+ * with these notes (an ahead-of-time cache) takes half of the CPU time, and so do its first hundreds of requests, which it would
+ * interpret otherwise: a killed bank comes back while clients keep all processors busy.
+ */
+public final class TrainingRun {
+
+    private static final String CACHE = "practice.aot";
+
+    /** Of logs, too: who reads that it failed is sent there. */
+    private static final String PLACE = "verification/stack/target/practice";
+
+    private static final int TRANSFERS = 200;
+    private static final int ACCOUNTS = 50;
+    private static final Duration WRITING_DOWN = Duration.ofMinutes(3);
+
+    /** Of this JVM: it would fail again. */
+    private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
+
+    private final Path repository;
+    private final StackPorts ports = StackPorts.free(1);
+
+    private TrainingRun(Path repository) {
+        this.repository = repository;
+    }
+
+    /**
+     * Has them practise, if quick starts are wanted and nobody has for this build. Takes up to a minute; others wait, in other JVMs
+     * too. Where it fails, all starts as slowly as without it.
+     *
+     * @param repository root of the built source tree
+     * @param say receives progress messages, and the reason if the training run fails
+     * @return whether starts are quick
+     */
+    public static boolean hold(Path repository, Consumer<String> say) {
+        if (!UnpackedJar.isWanted() || HAS_FAILED.get()) {
+            return false;
+        }
+        try {
+            OneAtATime.run(repository.resolve(PLACE).resolve("lock"), () -> {
+                List<UnpackedJar> jars = Commands.jars(repository).parallelStream()
+                        .map(UnpackedJar::unpacked)
+                        .toList();
+                if (!jars.stream().allMatch(jar -> jar.hasLearnt(CACHE))) {
+                    say.accept("Creating the AOT cache with a training run, once per build. It"
+                            + " takes up to a minute and halves later startup times.");
+                    new TrainingRun(repository).play(say);
+                    for (UnpackedJar jar : jars) {
+                        jar.keep(CACHE);
+                    }
+                }
+                return jars;
+            });
+            return true;
+        } catch (IOException | RuntimeException e) {
+            HAS_FAILED.set(true);
+            say.accept("The training run failed, so the processes start without an AOT cache: " + e);
+            return false;
+        }
+    }
+
+    /** What to start for that jar, after {@link #hold}. */
+    static UnpackedJar practised(Path jar) {
+        if (!UnpackedJar.isWanted() || HAS_FAILED.get()) {
+            return new UnpackedJar(jar, List.of());
+        }
+        UnpackedJar unpacked = UnpackedJar.unpacked(jar);
+        return unpacked.hasLearnt(CACHE) ? unpacked.with(CACHE) : unpacked;
+    }
+
+    private void play(Consumer<String> progress) throws IOException {
+        Path data = Files.createTempDirectory("concordat-practice-");
+        // Nobody plays the other bank: what is sent there is aborted, and that is learnt as well.
+        StackPlan plan = new StackPlan(
+                repository,
+                repository.resolve(PLACE),
+                ports,
+                Map.of("transfer", List.of("--transfer.banks.bank-b=http://127.0.0.1:1")));
+        Commands commands =
+                new Commands(plan, data, jar -> UnpackedJar.unpacked(jar).learning(CACHE));
+        try (ProcessLeash leash = ProcessLeash.around(data);
+                LocalPostgres postgres = LocalPostgres.start()) {
+            List<JavaProcess> players = List.of(
+                            commands.coordinator(0),
+                            commands.bank("bank-a", ports.bankA(), postgres.createDatabase("bank")),
+                            commands.transfer(postgres.createDatabase("transfer")))
+                    .stream()
+                    .map(command -> new JavaProcess(command, plan.logs().resolve(command.name() + ".log"), leash))
+                    .toList();
+            progress.accept("Training run 1/3: starting a coordinator, a bank and the transfer service");
+            players.forEach(JavaProcess::start);
+            players.forEach(JavaProcess::awaitReady);
+            progress.accept("Training run 2/3: sending " + TRANSFERS + " transfers");
+            transfer(players.getLast());
+            progress.accept("Training run 3/3: writing the AOT cache");
+            players.forEach(JavaProcess::terminate);
+            players.forEach(player -> player.awaitEnd(WRITING_DOWN));
+        }
+    }
+
+    /** Two of three within the bank; those under way at once have different accounts, so that nobody waits for a lock. */
+    private static void transfer(JavaProcess service) {
+        TransferClient client =
+                new TransferClient(HttpClient.newHttpClient(), service.url().resolve("/transfers"));
+        String run = UUID.randomUUID().toString();
+        AtomicInteger next = new AtomicInteger();
+        long done = IntStream.range(0, TRANSFERS)
+                .parallel()
+                .map(any -> next.getAndIncrement())
+                .mapToObj(number -> client.send(
+                        "{\"from\":\"bank-a/%d\",\"to\":\"%s/%d\",\"amount\":\"0.01\"}"
+                                .formatted(
+                                        1 + number % ACCOUNTS,
+                                        number % 3 == 0 ? "bank-b" : "bank-a",
+                                        1 + ACCOUNTS + number % ACCOUNTS),
+                        run + "-" + number))
+                .filter(TransferReply.Acknowledged.class::isInstance)
+                .count();
+        if (done == 0) {
+            throw new IllegalStateException("the training run for the AOT cache moved no money");
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.concordat.verification.support;
+
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Somebody with a certificate and its key. */
+public final class Certified {
+
+    private final X509Bundle bundle;
+
+    Certified(X509Bundle bundle) {
+        this.bundle = bundle;
+    }
+
+    public String certificatePem() {
+        return bundle.getCertificatePathPEM();
+    }
+
+    public String keyPem() {
+        return bundle.getPrivateKeyPEM();
+    }
+
+    /** Writes {@code NAME.crt} and {@code NAME.key}, over what was there. */
+    public void write(Path directory, String name) {
+        try {
+            Files.createDirectories(directory);
+            Files.writeString(directory.resolve(name + ".key"), keyPem());
+            Files.writeString(directory.resolve(name + ".crt"), certificatePem());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** For connections on which the other side's certificate is of one of those authorities. */
+    public SSLContext trusting(Authority... authorities) {
+        try {
+            return context(bundle.toKeyManagerFactory().getKeyManagers(), authorities);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** The same for somebody without a certificate. */
+    public static SSLContext nobodyTrusting(Authority authority) {
+        try {
+            return context(new KeyManager[0], authority);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static SSLContext context(KeyManager[] keys, Authority... authorities) throws GeneralSecurityException {
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(Authority.store(authorities));
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys, trust.getTrustManagers(), null);
+        return context;
+    }
+}

@@ -1,0 +1,41 @@
+package dev.concordat.verification.support;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import jdk.jfr.consumer.RecordedEvent;
+import jdk.jfr.consumer.RecordingFile;
+
+/** The flight recorder of a JVM, while it is on. One at a time for each JVM. */
+public final class FlightRecording {
+
+    private static final String NAME = "name=figures";
+
+    private final ProcessHandle jvm;
+
+    private FlightRecording(ProcessHandle jvm) {
+        this.jvm = jvm;
+    }
+
+    /** Records only the events that the settings name, such as {@code +jdk.FileForce#enabled=true}. */
+    public static FlightRecording start(ProcessHandle jvm, List<String> settings)
+            throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(List.of("JFR.start", NAME, "settings=none"));
+        words.addAll(settings);
+        Jcmd.ask(jvm, words);
+        return new FlightRecording(jvm);
+    }
+
+    /** Ends it, with all that has happened. */
+    public List<RecordedEvent> stop() throws IOException, InterruptedException {
+        Path file = Files.createTempFile("concordat-figures-", ".jfr");
+        try {
+            Jcmd.ask(jvm, List.of("JFR.stop", NAME, "filename=" + file));
+            return RecordingFile.readAllEvents(file);
+        } finally {
+            Files.delete(file);
+        }
+    }
+}

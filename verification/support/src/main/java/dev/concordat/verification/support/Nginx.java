@@ -1,0 +1,143 @@
+package dev.concordat.verification.support;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * The installed nginx as a reverse proxy, with its default settings: round robin, HTTP/1.0 to the upstream servers, a read
+ * timeout of 60 s and one memory page for response headers. It ends with this JVM at the latest.
+ */
+public final class Nginx implements AutoCloseable {
+
+    private static final Duration START_LIMIT = Duration.ofSeconds(30);
+
+    private final URI url;
+    private final ProcessLeash leash;
+
+    private Nginx(URI url, ProcessLeash leash) {
+        this.url = url;
+        this.leash = leash;
+    }
+
+    /** Whether nginx is on the PATH, or in {@code /usr/sbin}, which is not on the PATH of ordinary Debian users. */
+    public static boolean isInstalled() {
+        return executable().isPresent();
+    }
+
+    /**
+     * Starts nginx on a free port and waits until it accepts connections.
+     *
+     * @param host name or address to listen on
+     * @param upstreams servers that receive the requests; only their hosts and ports count
+     * @param log file to which the error log is appended
+     * @throws IllegalStateException if nginx is not installed or does not start
+     */
+    public static Nginx start(String host, List<URI> upstreams, Path log) {
+        Path executable = executable().orElseThrow(() -> new IllegalStateException("nginx is not installed"));
+        URI url = URI.create("http://" + host + ":" + Ports.free());
+        try {
+            StringBuilder servers = new StringBuilder();
+            for (URI upstream : upstreams) {
+                servers.append("server ").append(address(upstream)).append("; ");
+            }
+            Path directory = Files.createTempDirectory("concordat-nginx-");
+            Nginx nginx = new Nginx(url, ProcessLeash.around(directory));
+            Path file = Files.writeString(directory.resolve("nginx.conf"), configuration(servers, address(url)));
+            Files.createDirectories(log.toAbsolutePath().getParent());
+            Process process = new ProcessBuilder(executable.toString(), "-p", directory + "/", "-c", file.toString())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                    .start();
+            nginx.leash.hold(process);
+            nginx.awaitListening(process, log);
+            return nginx;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not start nginx", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while nginx started", e);
+        }
+    }
+
+    /** The URL that clients call. */
+    public URI url() {
+        return url;
+    }
+
+    @Override
+    public void close() {
+        leash.close();
+    }
+
+    /** A single process, so that killing it leaves no worker behind. */
+    private static String configuration(CharSequence servers, String listen) {
+        return """
+                daemon off;
+                master_process off;
+                pid nginx.pid;
+                error_log stderr;
+                events {}
+                http {
+                  access_log off;
+                  client_body_temp_path body;
+                  proxy_temp_path proxy;
+                  fastcgi_temp_path fastcgi;
+                  uwsgi_temp_path uwsgi;
+                  scgi_temp_path scgi;
+                  upstream backend { %s }
+                  server {
+                    listen %s;
+                    location / {
+                      proxy_pass http://backend;
+                      proxy_set_header Host $http_host;
+                    }
+                  }
+                }
+                """.formatted(servers, listen);
+    }
+
+    private static Optional<Path> executable() {
+        String path = Objects.requireNonNullElse(System.getenv("PATH"), "");
+        return Stream.concat(Stream.of(path.split(File.pathSeparator)), Stream.of("/usr/sbin"))
+                .map(directory -> Path.of(directory, "nginx"))
+                .filter(file -> Files.isRegularFile(file) && Files.isExecutable(file))
+                .findFirst();
+    }
+
+    /** Resolved here, because nginx does not read the hosts file of this JVM. */
+    private static String address(URI url) throws IOException {
+        return InetAddress.getByName(url.getHost()).getHostAddress() + ":" + url.getPort();
+    }
+
+    private void awaitListening(Process process, Path log) throws InterruptedException {
+        long end = System.nanoTime() + START_LIMIT.toNanos();
+        while (!isListening()) {
+            if (process.waitFor(20, TimeUnit.MILLISECONDS) || System.nanoTime() > end) {
+                close();
+                throw new IllegalStateException("nginx did not start; see " + log);
+            }
+        }
+    }
+
+    private boolean isListening() {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), 1_000);
+            return true;
+        } catch (IOException refused) {
+            return false;
+        }
+    }
+}

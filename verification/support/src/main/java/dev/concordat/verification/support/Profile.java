@@ -1,0 +1,146 @@
+package dev.concordat.verification.support;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import jdk.jfr.consumer.RecordedEvent;
+
+/**
+ * Where the processor time of some JVMs goes under a load, by {@link Layer}. Their flight recorders take samples by the time that a
+ * thread computes, in the kernel too (JEP 509: Java 25 on Linux; elsewhere all of it is "not sampled"). That slows them down, so a
+ * profile is taken after the figures that it explains.
+ */
+public final class Profile {
+
+    private static final String SAMPLE = "jdk.CPUTimeSample";
+    private static final List<String> SETTINGS =
+            List.of("+" + SAMPLE + "#enabled=true", "+" + SAMPLE + "#stackTrace=true", "+" + SAMPLE + "#throttle=10ms");
+
+    private Profile() {}
+
+    /** What keeps them busy. */
+    @FunctionalInterface
+    public interface Load {
+        /** Returns how many operations it has made. */
+        double run() throws InterruptedException;
+    }
+
+    /** Of one JVM, for all operations; times in microseconds. */
+    private record Column(Usage used, Map<Layer, Double> layers) {
+
+        double notSampled() {
+            return micros(used.cpu().minus(used.compiling()).minus(used.collecting()))
+                    - layers.values().stream().mapToDouble(Double::doubleValue).sum();
+        }
+    }
+
+    /**
+     * Runs the load twice, first for the recorders to warm up.
+     *
+     * @param jvms by the headings of their columns
+     * @return a table in Markdown: microseconds for one operation
+     */
+    public static String of(String title, Map<String, ProcessHandle> jvms, Load load)
+            throws IOException, InterruptedException {
+        List<FlightRecording> recordings = new ArrayList<>();
+        for (ProcessHandle jvm : jvms.values()) {
+            recordings.add(FlightRecording.start(jvm, SETTINGS));
+        }
+        load.run();
+        List<Usage> before = WarmUp.usages(jvms.values());
+        Instant from = Instant.now();
+        double operations = load.run();
+        Instant to = Instant.now();
+        List<Usage> after = WarmUp.usages(jvms.values());
+        List<Column> columns = new ArrayList<>();
+        for (int i = 0; i < jvms.size(); i++) {
+            columns.add(new Column(
+                    after.get(i).since(before.get(i)), layers(recordings.get(i).stop(), from, to)));
+        }
+        return "### Profile: " + title + "\n\n| us for one | " + String.join(" | ", jvms.keySet()) + " |\n|---|"
+                + "---|".repeat(jvms.size()) + "\n" + rows(columns, operations);
+    }
+
+    /**
+     * Where a JVM's processor time has gone since it began, by its threads: with a flight recorder from the start Java would do without
+     * its ahead-of-time cache.
+     *
+     * @return a table in Markdown
+     */
+    public static String ofStart(String title, Usage used) {
+        Map<String, Duration> rows = new LinkedHashMap<>();
+        Predicate<String> main = name -> name.equals("java");
+        rows.put("main thread: Spring, Tomcat, opening the log or the database", used.cpuOf(main));
+        // Their names begin with that of the node, and Linux cuts off the rest.
+        rows.put("threads of Ratis: reading and applying the log", used.cpuOf(name -> name.matches("n\\d+[-@].*")));
+        rows.put("compilers", used.compiling());
+        rows.put("collector", used.collecting());
+        rows.put("others, and those that have ended", rows.values().stream().reduce(used.cpu(), Duration::minus));
+        rows.put("**all**", used.cpu());
+        rows.put("besides, the main thread has waited for a processor", used.queuedOf(main));
+        return rows.entrySet().stream()
+                .filter(row -> !row.getValue().isZero())
+                .map(row -> String.format(
+                        Locale.ROOT,
+                        "| %s | %,d |%n",
+                        row.getKey(),
+                        row.getValue().toMillis()))
+                .collect(Collectors.joining(
+                        "", "### Profile: " + title + "\n\n| | ms of processor time |\n|---|---|\n", ""));
+    }
+
+    private static Map<Layer, Double> layers(List<RecordedEvent> events, Instant from, Instant to) {
+        Map<Layer, Double> layers = new EnumMap<>(Layer.class);
+        events.stream()
+                .filter(event -> event.getEventType().getName().equals(SAMPLE) && event.getStackTrace() != null)
+                .filter(sample -> sample.getStartTime().isAfter(from)
+                        && sample.getStartTime().isBefore(to))
+                .forEach(sample ->
+                        layers.merge(layer(sample), micros(sample.getDuration("samplingPeriod")), Double::sum));
+        return layers;
+    }
+
+    private static Layer layer(RecordedEvent sample) {
+        return Layer.of(sample.getStackTrace().getFrames().stream()
+                .map(frame -> frame.getMethod().getType().getName()));
+    }
+
+    private static String rows(List<Column> columns, double operations) {
+        StringBuilder rows = new StringBuilder();
+        for (Layer layer : Layer.values()) {
+            if (columns.stream().anyMatch(column -> column.layers().containsKey(layer))) {
+                rows.append(
+                        row(layer.title(), columns, column -> column.layers().getOrDefault(layer, 0.0) / operations));
+            }
+        }
+        return rows
+                + row("compilers", columns, column -> micros(column.used().compiling()) / operations)
+                + row("collector", columns, column -> micros(column.used().collecting()) / operations)
+                + row("not sampled: parking, the recorder", columns, column -> column.notSampled() / operations)
+                + row("**all**", columns, column -> micros(column.used().cpu()) / operations)
+                + row(
+                        "times that a lasting thread waits",
+                        columns,
+                        column -> column.used().waits() / operations);
+    }
+
+    private static String row(String title, List<Column> columns, ToDoubleFunction<Column> figure) {
+        return columns.stream()
+                .mapToDouble(figure)
+                .mapToObj(value -> String.format(Locale.ROOT, value > 0 && value < 10 ? "%.1f" : "%,.0f", value))
+                .collect(Collectors.joining(" | ", "| " + title + " | ", " |\n"));
+    }
+
+    private static double micros(Duration time) {
+        return time.toNanos() / 1e3;
+    }
+}
