@@ -5,7 +5,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 
-/** The public view of a scope. */
+/** Exposes a {@link BranchScope} through the public {@link GlobalTransaction} interface. */
 record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
 
     @Override
@@ -26,7 +26,7 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
     @Override
     public void setRollbackOnly(String reason) {
         if (scope.isReadOnly()) {
-            // The response to a call that is not enlisted has no vote that could carry it.
+            // The response to a call that is not enlisted has no vote that could carry the rollback-only flag.
             scope.book().setFatal(new AbortCause("requested", reason));
         } else {
             scope.book().setRollbackOnly("requested", reason);

@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
 /**
- * Whether branches may begin in the databases that take part: by what is known of the coordinators, and by the slots for
- * prepared transactions, which it looks at. Thread-safe.
+ * Decides whether branches may begin in the participating databases, based on the contact with the coordinators and on
+ * the free prepared-transaction slots, which it checks. Thread-safe.
  */
 final class BranchAdmission {
 
@@ -33,8 +33,9 @@ final class BranchAdmission {
     }
 
     /**
-     * Why a branch can begin in none of them, or null if it can; waits a moment for a slot. Each is asked again when it is known
-     * which. Work that joins what is held open here needs no slot.
+     * Returns why no database can accept a branch, or null if one can. Waits briefly for a slot. The check is repeated
+     * once the branch's database is known. Work that joins a local transaction held open by this instance needs no
+     * slot.
      */
     @Nullable
     String refusal(BranchScope scope) {
@@ -46,7 +47,7 @@ final class BranchAdmission {
                 .flatMap(member -> member.database().introduction().stream())
                 .map(ConnectionMetadata::database)
                 .toList();
-        // Of one that was not reached yet nobody knows that it has no slot.
+        // A database that has not been reached yet may have a free slot.
         return known.isEmpty() || known.size() < members.get().size()
                 ? null
                 : slots.refusal(known, scope.book().before());
@@ -56,7 +57,7 @@ final class BranchAdmission {
         return member.database().resource().held().holds(scope.transaction());
     }
 
-    /** Whether a new transaction could have a branch there now. */
+    /** Returns whether a new transaction could begin a branch in this database now. */
     boolean admits(Member member) {
         return contact.isOpen()
                 && !member.database().isStandby()
@@ -66,7 +67,7 @@ final class BranchAdmission {
                         .orElse(true);
     }
 
-    /** What is found there, which whoever gives out slots learns from too. */
+    /** Checks the database and returns its state. The slot gate is updated with the result too. */
     DatabaseChecker.Vitals examined(Member member) {
         ConnectionMetadata known = member.database().introduction().orElse(null);
         return known == null ? look(member) : slots.look(known.database(), () -> look(member), BranchAdmission::seen);
@@ -83,7 +84,7 @@ final class BranchAdmission {
         }
     }
 
-    /** Waits until branches wait for slots, and looks where they do. */
+    /** Blocks until branches are waiting for slots, then checks the servers on which they wait. */
     void lookForSlots() {
         try {
             slots.awaitShortage();
@@ -97,7 +98,7 @@ final class BranchAdmission {
                         .introduction()
                         .ifPresent(known -> slots.glance(known.database(), () -> seen(look(member))));
             } catch (DataAccessException e) {
-                // The watch says so, and not fifty times a second.
+                // Debug only: this can run 50 times a second, and the periodic database check reports the failure.
                 LOG.debug(
                         "Could not check a database for free prepared transaction slots, dataSource={}",
                         member.source(),

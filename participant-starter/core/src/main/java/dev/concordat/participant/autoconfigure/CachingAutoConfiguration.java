@@ -11,13 +11,19 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.Ordered;
 
-/** Where {@code @EnableCaching} is in force, says which methods change a cache too early. */
+/**
+ * Warns about methods that change a cache before the global transaction is decided, if {@code @EnableCaching} is
+ * active.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnBean(CacheOperationSource.class)
 class CachingAutoConfiguration {
 
-    /** The outermost one: a method that begins the global transaction by itself changes the cache after the decision. */
+    /**
+     * The outermost advisor, so that it ignores a method that begins the global transaction itself. Such a method
+     * changes the cache after the decision.
+     */
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static Advisor concordatEarlyCacheChanges() {

@@ -36,7 +36,7 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
-/** The initiator's side: needs neither a database nor a web server. */
+/** Auto-configures the initiator, which needs neither a database nor a web server. */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
@@ -55,7 +55,7 @@ class ConcordatAutoConfiguration {
         return present != null && present.isImpossible();
     }
 
-    /** Lazy, as nobody asks for it where nothing can take part and no coordinator is named. */
+    /** Lazy, because the client is not needed if no database can participate and no coordinator is configured. */
     @Bean
     @Lazy
     @ConditionalOnMissingBean

@@ -138,7 +138,7 @@ class ConcordatClientsAutoConfiguration {
         }
     }
 
-    /** Makes two of each. */
+    /** Builds each connector in two variants: with the application's settings, and with redirects disabled. */
     private record Steady(ClientHttpConnectorBuilder<?> builder)
             implements ClientHttpConnectorBuilder<ClientHttpConnector> {
 

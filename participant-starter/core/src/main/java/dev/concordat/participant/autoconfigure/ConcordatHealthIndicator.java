@@ -13,9 +13,10 @@ import org.springframework.boot.health.contributor.AbstractHealthIndicator;
 import org.springframework.boot.health.contributor.Health;
 
 /**
- * Down when a database cannot prepare or cannot be examined, or a setting keeps outcomes from arriving;
- * branches that wait are shown, and no fault of this instance.
- * Where there are several databases, each is shown by the name of its DataSource.
+ * Reports the health of the participating databases and of order delivery. The status is down if a database cannot
+ * prepare or cannot be checked, or if a setting prevents outcomes from arriving. Branches in doubt appear in the
+ * details but do not count as a fault of this instance. With several databases, the details are grouped by DataSource
+ * name.
  */
 final class ConcordatHealthIndicator extends AbstractHealthIndicator {
 

@@ -9,7 +9,10 @@ import org.springframework.boot.ssl.NoSuchSslBundleException;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
-/** Which coordinators are trusted, and what they are shown: follows its bundle, and stays with what can be used. */
+/**
+ * Supplies the SSL context (trust material and client certificate) for connections to the coordinators. It follows
+ * updates of its SSL bundle, and keeps the previous context if an update cannot be loaded.
+ */
 final class CoordinatorBundle implements Supplier<SSLContext> {
 
     static final String PROPERTY = "concordat.coordinator.ssl-bundle";
@@ -26,9 +29,9 @@ final class CoordinatorBundle implements Supplier<SSLContext> {
     }
 
     /**
-     * Opens it.
+     * Loads the named bundle and registers for its updates.
      *
-     * @param bundles null where the application has none
+     * @param bundles null if the application has none
      */
     static CoordinatorBundle open(@Nullable SslBundles bundles, String name) {
         if (bundles == null) {

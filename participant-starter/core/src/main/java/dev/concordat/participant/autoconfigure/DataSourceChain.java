@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
-/** What stands below a DataSource: wrappers, and the targets among which a routing one chooses. */
+/** Inspects the DataSources behind a DataSource: the targets of wrappers and of routing DataSources. */
 final class DataSourceChain {
 
     private DataSourceChain() {}
 
-    /** Whether each connection of it enlists, or refuses, already, as far as that can be seen without getting one. */
+    /**
+     * Returns whether all its connections already enlist in global transactions or reject them, as far as that can be
+     * determined without opening one.
+     */
     static boolean enlists(@Nullable DataSource dataSource) {
         if (dataSource instanceof EnlistingDataSource || dataSource instanceof RefusingDataSource) {
             return true;
@@ -35,8 +38,8 @@ final class DataSourceChain {
     }
 
     /**
-     * The DataSources at the bottom, by a name for people: the bean's own, or of a routing one the bean's and the key of
-     * the target.
+     * Returns the innermost DataSources by display name: the bean name, followed by the lookup key for the target of a
+     * routing DataSource.
      */
     static Map<String, DataSource> leaves(String name, DataSource dataSource) {
         Map<String, DataSource> leaves = new LinkedHashMap<>();
@@ -67,7 +70,7 @@ final class DataSourceChain {
         return targets;
     }
 
-    /** The pool that a leaf is, or wraps. */
+    /** Returns the HikariCP pool that a leaf wraps, or else the leaf itself. */
     static DataSource bottom(DataSource leaf) {
         try {
             return isWrapperFor(leaf, HikariDataSource.class) ? leaf.unwrap(HikariDataSource.class) : leaf;
@@ -76,7 +79,7 @@ final class DataSourceChain {
         }
     }
 
-    /** Some wrappers throw where they should say no. */
+    /** Some wrappers throw instead of returning false. */
     static boolean isWrapperFor(DataSource dataSource, Class<?> type) {
         try {
             return dataSource.isWrapperFor(type);

@@ -8,8 +8,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Looks at all DataSources once the application is made. Those that are made late ({@code @Lazy}, or of another scope) are
- * made now where that is possible: what is prepared in their databases must be finished, whether they are used or not.
+ * Checks all DataSources after the singletons have been created. Lazy and scoped DataSources are created at this point
+ * if possible, because prepared branches in their databases must be finished even if the application never uses them.
  */
 final class DataSourceExamination implements SmartInitializingSingleton {
 

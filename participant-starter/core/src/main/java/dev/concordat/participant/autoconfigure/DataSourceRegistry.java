@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
 
 /**
- * The DataSources of the application, from the moment that each is there, and what each of the databases behind them was
- * given: connections of phase two, a doctor, a place among those that take part. Thread-safe.
+ * Registers the application's DataSources as they are created. For each database behind them, it sets up phase-two
+ * connections and a {@link DatabaseChecker}, and adds the database to the participating ones. Thread-safe.
  */
 final class DataSourceRegistry implements DisposableBean {
 
@@ -49,24 +49,27 @@ final class DataSourceRegistry implements DisposableBean {
     private volatile boolean examined;
 
     /**
-     * How they are taken in.
+     * Settings for the registered databases.
      *
-     * @param poolSize connections of phase two to each database
-     * @param patience longest wait for one of them
-     * @param slots where branches get their slots for prepared transactions
-     * @param maxSilence how long coordinators may be out of reach before no branch begins any more
+     * @param poolSize number of phase-two connections to each database
+     * @param patience longest wait for one of those connections
+     * @param slots assigns prepared-transaction slots to branches
+     * @param maxSilence how long the coordinators may be unreachable before new branches are rejected
      */
     record Settings(int poolSize, Duration patience, SlotGate slots, Duration maxSilence) {}
 
-    /** How the branches of a database are finished. */
+    /** Creates the resource that finishes the branches of a database. */
     @FunctionalInterface
     interface Parts {
 
-        /** From connections of phase two; {@code connections} is how many the application has, as far as that is known. */
+        /**
+         * Creates a resource that uses the phase-two connections. {@code connections} is the size of the application's
+         * pool, as far as it is known.
+         */
         PostgresBranchResource resource(DataSource phaseTwo, int connections);
     }
 
-    /** One database, from one DataSource. */
+    /** One database, reached through one DataSource. */
     record Member(PhaseTwoDatabase connections, ParticipatingDatabase database, DatabaseChecker doctor) {
 
         String source() {
@@ -75,8 +78,9 @@ final class DataSourceRegistry implements DisposableBean {
     }
 
     /**
-     * {@code start} is given a database that takes part before anything of the application can touch it, and what ends the
-     * application's work there, {@code complete} when the application's own migrations have run.
+     * Creates an empty registry. {@code start} receives each participating database before the application can use it,
+     * along with an action that breaks off the application's work in that database. {@code complete} receives the
+     * database after the application's own migrations have run.
      */
     DataSourceRegistry(
             Databases databases,
@@ -96,8 +100,8 @@ final class DataSourceRegistry implements DisposableBean {
     }
 
     /**
-     * It is there, and nobody has it yet. What its database must have is looked at in {@link #examine()} only: the
-     * application's own migrations may still make it.
+     * Registers a DataSource that was just created and has not been injected yet. The requirements on its database are
+     * checked later, in {@link #examine()}, because the application's migrations may still fulfill them.
      */
     synchronized void arrive(String name, DataSource dataSource, DataSourceRole role) {
         roles.merge(name, role, (before, now) -> before == DataSourceRole.ENLISTED_BELOW ? now : before);
@@ -115,19 +119,19 @@ final class DataSourceRegistry implements DisposableBean {
         databases.isMade(name);
     }
 
-    @SuppressWarnings("ReferenceEquality") // A DataSource is that one alone, whatever it calls equal.
+    @SuppressWarnings("ReferenceEquality") // DataSources are compared by identity, regardless of their equals method.
     private boolean isKnown(DataSource leaf) {
         DataSource bottom = DataSourceChain.bottom(leaf);
         return members.stream()
                 .anyMatch(member -> DataSourceChain.bottom(member.connections().plain()) == bottom);
     }
 
-    /** It will come, nobody knows when. */
+    /** Records a DataSource that will be created at an unknown later time. */
     void expect(String name) {
         databases.expect(name);
     }
 
-    /** The result is false if there is nothing that it could do. */
+    /** Adds the database behind a DataSource. Returns false if it is redundant and was removed again. */
     private boolean join(String source, DataSource leaf) {
         try {
             PhaseTwoDatabase connections = new PhaseTwoDatabase(source, leaf, settings.poolSize(), settings.patience());
@@ -160,7 +164,10 @@ final class DataSourceRegistry implements DisposableBean {
         }
     }
 
-    /** Lets the start fail if a database can be reached and is unfit; those that come later are examined as they come. */
+    /**
+     * Checks the registered databases, and fails the startup if a reachable one cannot participate. Databases that are
+     * registered later are checked on registration.
+     */
     synchronized void examine() {
         examined = true;
         for (Member member : List.copyOf(members)) {
@@ -189,7 +196,10 @@ final class DataSourceRegistry implements DisposableBean {
         }
     }
 
-    /** Runs once, when its database is first reached as a primary. Until then the member waits. */
+    /**
+     * Initializes a database once, when it is first reached as a primary. Until then the member stays in {@link
+     * #waiting}.
+     */
     private void meet(Member member) {
         try {
             member.doctor().requireSupportedAtStart();
@@ -218,7 +228,10 @@ final class DataSourceRegistry implements DisposableBean {
         }
     }
 
-    /** Guards are settings of a session: behind a pooler that shares sessions a write passes them, and strangers meet them. */
+    /**
+     * Rejects a pooler that shares server sessions. The write guards are session settings, so behind such a pooler
+     * writes would bypass them and other clients would be subject to them.
+     */
     private static void requireSessions(Member member) {
         try {
             if (SharedSessions.areGivenBy(member.connections().dataSource())) {
@@ -250,13 +263,16 @@ final class DataSourceRegistry implements DisposableBean {
         }
     }
 
-    /** One resource for each database and role: a second way to it needs no connections of its own, and leaves. */
+    /**
+     * Keeps one resource per database and role: a second DataSource for the same pair needs no phase-two connections of
+     * its own. Returns false if this member was removed as a duplicate.
+     */
     private boolean settle(Member member, ConnectionMetadata introduction) {
         for (Member other : List.copyOf(members)) {
             if (other.database().equals(member.database()) || !isCopyWithSameRole(other, introduction)) {
                 continue;
             }
-            // What is known of the other one may be from before a restart or a failover.
+            // The other member's metadata may predate a restart or a failover.
             boolean running = other.database().refresh() && !other.database().isStandby();
             boolean same = running
                     && other.database()
@@ -282,9 +298,9 @@ final class DataSourceRegistry implements DisposableBean {
     }
 
     /**
-     * The application's pools may log in as somebody else by now. What the former login has prepared, and still prepares
-     * on connections that it has open, is finished as that login, as long as the server lets it in; next to it phase two
-     * gets connections of the new one.
+     * Opens phase-two connections for the new user of each application pool that has changed its database user.
+     * Branches that the previous user has prepared, or still prepares on open connections, are finished as that user
+     * for as long as the server accepts its login.
      */
     private synchronized void followLogins() {
         for (List<Member> ofOne : FormerLogins.strange(members())) {
@@ -313,26 +329,27 @@ final class DataSourceRegistry implements DisposableBean {
         superfluous.connections().close();
     }
 
-    /** Those whose database participates; see {@link Databases#all} for standbys. */
+    /** Returns the members whose database participates; see {@link Databases#all} for standbys. */
     List<Member> members() {
         return members.stream()
                 .filter(member -> databases.participates(member.database()))
                 .toList();
     }
 
-    /** Whether branches may begin in them. */
+    /** Returns the admission check for new branches in these databases. */
     BranchAdmission admission() {
         return admission;
     }
 
-    /** Whoever registers this instance tells it what the coordinators say. */
+    /** Returns the state of the contact with the coordinators, which the lease updates from their responses. */
     CoordinatorContact contact() {
         return contact;
     }
 
     /**
-     * Each database by itself, where it is worth it: one that is out of reach keeps no other from being looked at. What is not
-     * prepared any more has ended, and whoever waits here for that hears of it.
+     * Runs the periodic check of each database that is due for one. An unreachable database does not prevent the others
+     * from being checked. A branch that is no longer prepared has finished, so callbacks that wait for its outcome on
+     * this instance are run.
      */
     void watch() {
         RuntimeException problem = null;

@@ -1,14 +1,14 @@
 package dev.concordat.participant.autoconfigure;
 
-/** What becomes of a DataSource bean. */
+/** How the starter treats a DataSource bean. */
 enum DataSourceRole {
     /** Its local transactions become branches. */
     TAKES_PART("participates"),
-    /** It is left alone, because what it hands out takes part already. */
+    /** It is not wrapped, because its connections are already enlisted by a DataSource behind it. */
     ENLISTED_BELOW("participates through the DataSource that it wraps"),
-    /** It lives in the memory of the application: it cannot take part, and a transaction that reaches it is refused. */
+    /** An in-memory database. It cannot participate, and a global transaction that uses it is rejected. */
     EMBEDDED("is embedded and does not participate"),
-    /** It was let out by name. */
+    /** It is excluded by name. */
     EXCLUDED("is excluded");
 
     private final String words;
@@ -17,7 +17,7 @@ enum DataSourceRole {
         this.words = words;
     }
 
-    /** In a sentence that begins with the DataSource. */
+    /** Returns a description that follows the DataSource's name in a sentence. */
     String words() {
         return words;
     }

@@ -20,7 +20,7 @@ final class DatabaseMaintenance implements SmartLifecycle {
 
     private static final Duration TICK = Duration.ofMillis(100);
 
-    /** Recovery and the first requests come first. */
+    /** Delays the first purge so that it does not compete with recovery and the first requests. */
     private static final Duration FIRST_PURGE = Duration.ofSeconds(3);
 
     private final DataSourceRegistry arrivals;

@@ -8,7 +8,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Background maintenance of the participating databases. */
+/** Configures the background maintenance of the participating databases. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(FenceProperties.class)
 class DatabaseMaintenanceConfiguration {

@@ -22,8 +22,9 @@ import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * What is done to each database that takes part: when it is first seen, before anything of the application can touch it,
- * what this service has prepared there is ended; after the application's migrations the fence table is made. Thread-safe.
+ * Runs the startup steps for each participating database. When the database is first reached, before the application
+ * can use it, the branches that this service left prepared are finished. After the application's migrations, the fence
+ * table is created. Thread-safe.
  */
 final class DatabaseStart implements SmartLifecycle, DisposableBean {
 
@@ -37,20 +38,21 @@ final class DatabaseStart implements SmartLifecycle, DisposableBean {
     private final Thread exit = new Thread(this::exit, "concordat-start-ends");
     private boolean started;
 
-    /** One database that is come back to, and what ends the application's work there. */
+    /** The startup recovery of one database, and the action that breaks off the application's work in it. */
     private record AtStart(RecoveryAtStart recovery, Runnable giveUp) {}
 
-    /** With suppliers, as DataSources are made before everything else. */
+    /** Takes suppliers, because DataSources are created before most other beans. */
     DatabaseStart(Supplier<ConcordatProperties> properties, Supplier<CoordinatorClient> coordinators) {
         this.properties = properties;
         this.coordinators = coordinators;
     }
 
     /**
-     * For a database that takes part.
+     * Starts the recovery of a participating database.
      *
-     * @param owner of the branches that this service has there
-     * @param giveUp ends what the application has begun there, when the start is ended while it is blocked
+     * @param owner the owner of this service's branches in the database
+     * @param giveUp breaks off the application's work in the database if the process is terminated while its startup is
+     *     blocked
      */
     void begin(ParticipatingDatabase database, Gid.Owner owner, Runnable giveUp) {
         DataSource dataSource = database.phaseTwo();
@@ -72,10 +74,10 @@ final class DatabaseStart implements SmartLifecycle, DisposableBean {
     }
 
     /**
-     * Makes the fence table, where that is the starter's to do. Not before the application's own migrations: Flyway
-     * refuses a schema that is not empty and has no history.
+     * Creates the fence table, if the starter is configured to. This must follow the application's own migrations,
+     * because Flyway rejects a non-empty schema without a history table.
      *
-     * @throws UnfitDatabaseException if the fence table is missing and cannot be made
+     * @throws UnfitDatabaseException if the fence table is missing and cannot be created
      */
     void completeSchema(ParticipatingDatabase database) {
         FenceSchema schema = new FenceSchema(database.phaseTwo());
@@ -85,14 +87,17 @@ final class DatabaseStart implements SmartLifecycle, DisposableBean {
         schema.warnOfPublications();
     }
 
-    /** A database that is first seen when all runs already has the resolver of the running application. */
+    /**
+     * Returns false for a database that is first reached after startup, which the regular in-doubt resolver handles.
+     */
     private synchronized boolean remember(AtStart one) {
         if (started) {
             one.recovery().started();
             return false;
         }
         if (atStart.isEmpty()) {
-            // Of the JVM: those of Spring Boot wait for the context, and the context for what is blocked.
+            // A JVM hook, because Spring Boot's shutdown handlers wait for the context, which waits for the blocked
+            // startup.
             Runtime.getRuntime().addShutdownHook(exit);
         }
         atStart.add(one);
@@ -151,7 +156,7 @@ final class DatabaseStart implements SmartLifecycle, DisposableBean {
 
     @Override
     public void stop() {
-        // What is begun here ends with the start, not with the application.
+        // Nothing to stop: this work ends when startup completes, not at shutdown.
     }
 
     @Override
@@ -171,7 +176,10 @@ final class DatabaseStart implements SmartLifecycle, DisposableBean {
         atStart.clear();
     }
 
-    /** The process is told to end before the start is over. What waits for a branch would not let it. */
+    /**
+     * Handles a shutdown during startup. Application work that is blocked by a prepared branch would otherwise prevent
+     * the exit.
+     */
     void exit() {
         List<AtStart> held;
         synchronized (this) {

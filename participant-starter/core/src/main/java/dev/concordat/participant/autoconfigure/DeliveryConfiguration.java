@@ -22,7 +22,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
 
-/** Wires what delivers phase two to this instance, and when it starts and stops. */
+/** Configures the delivery of phase-two orders to this instance, and its lifecycle. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(DeliveryProperties.class)
 class DeliveryConfiguration {
@@ -111,7 +111,10 @@ class DeliveryConfiguration {
         }
     }
 
-    /** An instance that kept running would take over the name whenever the others' leases lapse. */
+    /**
+     * Fails the startup on a lasting database conflict. An instance that kept running would take over the participant
+     * name whenever the other instances' leases expire.
+     */
     @Bean
     @ConditionalOnMissingBean(name = "concordatDatabaseConflictCheck")
     ApplicationListener<ContextRefreshedEvent> concordatDatabaseConflictCheck(

@@ -16,15 +16,16 @@ import org.springframework.cache.interceptor.CacheOperationSource;
 import org.springframework.cache.interceptor.CacheableOperation;
 
 /**
- * Names each method with {@code @CacheEvict} or {@code @CachePut} that is called in a global transaction, once. Spring changes
- * the cache as the method returns, and there the branch is prepared and not decided. The keys could be evicted again by the
- * outcome only if they were computed on another thread, where what they are made of need not be there. Thread-safe.
+ * Logs one warning for each {@code @CacheEvict} or {@code @CachePut} method that is called in a global transaction.
+ * Spring changes the cache when the method returns, at which point the branch is prepared but not decided. Evicting the
+ * keys again after the outcome would mean computing them on another thread, where their inputs may be unavailable.
+ * Thread-safe.
  */
 final class EarlyCacheChanges extends StaticMethodMatcherPointcut implements MethodBeforeAdvice {
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyCacheChanges.class);
 
-    /** Of its own: Spring's is a bean that is being made while advisors are asked what they match. */
+    /** A separate instance, because Spring's bean is still being created while pointcuts are matched. */
     private final CacheOperationSource operations = new AnnotationCacheOperationSource();
 
     private final Set<Method> told = ConcurrentHashMap.newKeySet();

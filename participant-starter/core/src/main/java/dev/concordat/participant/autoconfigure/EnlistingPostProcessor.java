@@ -10,8 +10,8 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.Ordered;
 
 /**
- * Wraps every DataSource bean that was not let out by name. Last of those that have an order; one without an order that
- * wraps in its turn gets ours, and what it hands out takes part nevertheless.
+ * Wraps every DataSource bean that is not excluded by name. It runs last among the ordered post-processors. An
+ * unordered one that adds its own wrapper receives the starter's wrapper, so its connections are still enlisted.
  */
 final class EnlistingPostProcessor implements BeanPostProcessor, Ordered {
 
@@ -50,7 +50,7 @@ final class EnlistingPostProcessor implements BeanPostProcessor, Ordered {
                 : bean;
     }
 
-    /** The moment at which a DataSource is there and nobody has it yet. */
+    /** Registers and wraps a DataSource that was just created and has not been injected yet. */
     private DataSource arrived(String name, String beanName, DataSource dataSource) {
         DataSourceRole role = role(name, beanName, dataSource);
         if (role == DataSourceRole.EMBEDDED) {
@@ -68,7 +68,7 @@ final class EnlistingPostProcessor implements BeanPostProcessor, Ordered {
         };
     }
 
-    /** The one place that decides about a DataSource. */
+    /** The only place that decides how a DataSource is treated. */
     private DataSourceRole role(String name, String beanName, DataSource dataSource) {
         if (exclusions.letsOut(name)) {
             return DataSourceRole.EXCLUDED;
@@ -83,7 +83,9 @@ final class EnlistingPostProcessor implements BeanPostProcessor, Ordered {
                 : DataSourceRole.TAKES_PART;
     }
 
-    /** The name that its users know; what a scope holds is behind a proxy of that name. */
+    /**
+     * Returns the bean name that the application uses. For the target of a scoped proxy, that is the name of the proxy.
+     */
     static String publicName(String name) {
         return name.startsWith(SCOPED_TARGET) ? name.substring(SCOPED_TARGET.length()) : name;
     }

@@ -11,8 +11,8 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 
 /**
- * Keeps in mind which DataSources take part and which are embedded and cannot, as they are made. Where all are embedded,
- * as in an application's own tests, neither a name nor a coordinator is needed. Thread-safe.
+ * Records, as DataSources are created, which ones participate and which are embedded or excluded. If all are embedded,
+ * as in an application's own tests, neither a participant name nor a coordinator is needed. Thread-safe.
  */
 final class EnlistmentStatus {
 
@@ -26,7 +26,7 @@ final class EnlistmentStatus {
         this.beans = beans;
     }
 
-    /** Boot's own way of telling; a server or a file of H2 is not embedded. */
+    /** Uses Spring Boot's detection, by which an H2 server or file database is not embedded. */
     static boolean isEmbedded(Collection<DataSource> leaves) {
         return !leaves.isEmpty() && leaves.stream().allMatch(EnlistmentStatus::isEmbedded);
     }
@@ -35,13 +35,13 @@ final class EnlistmentStatus {
         try {
             return EmbeddedDatabaseConnection.isEmbedded(leaf);
         } catch (RuntimeException e) {
-            // One that cannot even be asked, such as a mock, is treated as any other that is out of reach.
+            // A DataSource that cannot be queried, such as a mock, is treated like any unreachable one.
             LOG.debug("Could not determine whether a DataSource is embedded", e);
             return false;
         }
     }
 
-    /** What stands in the place of an embedded database. */
+    /** Returns the wrapper for an embedded database, which rejects global transactions. */
     DataSource refusing(String name, DataSource dataSource) {
         if (outside.add(name)) {
             LOG.warn(
@@ -52,17 +52,20 @@ final class EnlistmentStatus {
         return new RefusingDataSource(dataSource, name);
     }
 
-    /** One that was excluded by name. */
+    /** Records a DataSource that is excluded by name. */
     void isLetOut(String name) {
         outside.add(name);
     }
 
-    /** To be said before anything else is done for it. */
+    /** Records a participating DataSource. Call this before any other setup for it. */
     void takesPart(String name) {
         members.add(name);
     }
 
-    /** Whether there are databases, and all of them are embedded or excluded. Makes those that are not yet made. */
+    /**
+     * Returns whether there are DataSources and all of them are embedded or excluded. May create DataSource beans that
+     * do not exist yet.
+     */
     boolean isImpossible() {
         if (members.isEmpty()) {
             beans.getBeansOfType(DataSource.class, false, true);

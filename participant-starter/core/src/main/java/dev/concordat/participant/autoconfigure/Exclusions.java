@@ -9,11 +9,11 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * Which beans were let out by name. Read from the environment itself, since DataSources are made before properties are
- * bound.
+ * The beans that are excluded from global transactions by name. They are read directly from the environment, because
+ * DataSources are created before properties are bound.
  *
- * @param only the one DataSource that takes part, where it is named: all others are let out by that choice
- * @param excluded DataSource beans, and beans that hold a DataSource made by hand
+ * @param only the only participating DataSource, if one is configured; all others are then excluded
+ * @param excluded names of DataSource beans, and of beans that hold a DataSource that is not a bean
  */
 record Exclusions(@Nullable String only, Set<String> excluded) {
 

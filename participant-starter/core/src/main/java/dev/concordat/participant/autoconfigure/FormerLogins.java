@@ -10,9 +10,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Phase two's connections of logins that the application's pools had before, as a secrets manager that rotates the name
- * leaves them behind. They stay until the server lets them in no more: what is then still prepared as that login is
- * reported by the connections of the new one, with what to grant.
+ * Tracks the phase-two connections of database users that the application's pools no longer use, for example after a
+ * secrets manager rotated the user name. They are kept until the server rejects the login. Branches that are still
+ * prepared under that user are then reported through the new user's connections, with the required GRANT.
  */
 final class FormerLogins {
 
@@ -20,12 +20,12 @@ final class FormerLogins {
     private static final String INVALID_AUTHORIZATION = "28";
     private static final int MAX_CAUSES = 10;
 
-    /** A service whose login changes each minute must not gather pools for ever. */
+    /** Limits the previous logins per DataSource, so that frequent rotation does not accumulate pools. */
     private static final int MOST = 8;
 
     private FormerLogins() {}
 
-    /** Those of each DataSource that logs in as nobody that they know. */
+    /** Returns the members of each DataSource whose current user differs from the users of all its members. */
     static List<List<Member>> strange(List<Member> members) {
         return byDataSource(members).stream()
                 .filter(ofOne ->
@@ -40,7 +40,7 @@ final class FormerLogins {
         return List.copyOf(found.values());
     }
 
-    /** Those that are of no use any more, or too many. */
+    /** Returns the members with a previous login that the server rejects or that exceeds the limit. */
     static List<Member> retired(List<Member> members) {
         List<Member> retired = new ArrayList<>();
         for (List<Member> ofOne : byDataSource(members)) {

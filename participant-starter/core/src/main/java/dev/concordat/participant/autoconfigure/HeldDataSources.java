@@ -20,9 +20,9 @@ import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * The DataSources that a bean works with, as far as they can be seen: by its {@code getDataSource()} (JdbcTemplate,
- * transaction managers, entity manager factories), by the settings of jOOQ and MyBatis, and by the fields of the
- * application's own classes. Nothing of those libraries is needed on the class path.
+ * Finds the DataSources that a bean uses, as far as reflection reveals them: through its {@code getDataSource()}
+ * (JdbcTemplate, transaction managers, entity manager factories), the configuration of jOOQ and MyBatis, and the fields
+ * of the application's own classes. None of those libraries has to be on the class path.
  */
 final class HeldDataSources {
 
@@ -60,7 +60,7 @@ final class HeldDataSources {
         return current;
     }
 
-    /** Where the configuration is no proxy, calling it would make another one. */
+    /** Calling a {@code @Bean} method of a configuration class without a proxy would create a second instance. */
     private static boolean makesABean(Method method) {
         return AnnotationUtils.findAnnotation(method, Bean.class) != null;
     }
@@ -118,7 +118,7 @@ final class HeldDataSources {
         }
     }
 
-    /** Spring's own implementation does not show it otherwise. */
+    /** Reads the field by reflection, because Spring's implementation has no accessor for it. */
     private static @Nullable Object operationsOf(JdbcClient client) {
         Field field = ReflectionUtils.findField(client.getClass(), null, NamedParameterJdbcOperations.class);
         return field == null ? null : read(field, client);

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds who holds a local transaction by the sessions of the databases, and where that is by the coordinators. */
+/**
+ * Finds the instance that holds a local transaction open. The database sessions reveal the instance's name, and the
+ * coordinators return its URL.
+ */
 final class HeldElsewhere implements Holders {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldElsewhere.class);
@@ -68,7 +71,7 @@ final class HeldElsewhere implements Holders {
         return Optional.empty();
     }
 
-    /** {@code marked} is the name of an instance, cut off where the session's own name ends. */
+    /** {@code marked} is an instance name, truncated to fit into the name of a database session. */
     private Holder holder(String marked) {
         return known.get(marked).orElseGet(() -> lookUp(marked));
     }
@@ -86,7 +89,7 @@ final class HeldElsewhere implements Holders {
                 .orElseGet(() -> new Holder(marked, null));
     }
 
-    /** Without what the callbacks stand below. */
+    /** Returns the application's base URL, without the callback path. */
     private static @Nullable URI base(String url) {
         if (url.isEmpty()) {
             return null;

@@ -9,13 +9,13 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who this service is, from checked settings.
+ * The identity of this service and process, from validated settings.
  *
- * @param owner of its branches
- * @param instance among the instances of the participant
- * @param life name of this process as a holder of open transactions: one that is started again under a name that was set
- *     must not be taken for the one that held them
- * @param missing what is to be set before it can take part in anything; null if nothing is
+ * @param owner the owner of this service's branches
+ * @param instance the name of this instance among those of the participant
+ * @param life the name of this process as a holder of open transactions. It changes on restart, so that a new process
+ *     with a configured instance name is not mistaken for the one that held them
+ * @param missing describes the setting that is required before this service can participate; null if none is missing
  */
 record Identity(
         Gid.Owner owner,
@@ -30,7 +30,10 @@ record Identity(
         return of(properties, applicationName, () -> false);
     }
 
-    /** Names are durable, so there is none by default; {@code idle} says that none is needed, as nothing can take part. */
+    /**
+     * Creates the identity. There is no default participant name, because names are stored durably. {@code idle}
+     * returns true if no name is needed because no database can participate.
+     */
     static Identity of(ConcordatProperties properties, @Nullable String applicationName, BooleanSupplier idle) {
         String given = properties.participant().instance();
         String random = UUID.randomUUID().toString();

@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-/** A property that keeps the application from starting. */
+/** Thrown when an invalid or missing setting prevents the application from starting. */
 class InvalidSettingException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

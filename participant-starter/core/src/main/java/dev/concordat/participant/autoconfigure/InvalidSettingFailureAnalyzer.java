@@ -3,7 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import org.springframework.boot.diagnostics.AbstractFailureAnalyzer;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 
-/** Says which property to set. */
+/** Reports an {@link InvalidSettingException} at startup, with the property to change. */
 class InvalidSettingFailureAnalyzer extends AbstractFailureAnalyzer<InvalidSettingException> {
 
     @Override

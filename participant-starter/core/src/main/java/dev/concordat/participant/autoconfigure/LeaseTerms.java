@@ -30,7 +30,7 @@ final class LeaseTerms implements Lease.Terms {
         this.ttl = ttl;
     }
 
-    /** The web server, if there is one, listens from now on. */
+    /** Records that the web server, if there is one, is now listening. */
     void applicationStarted() {
         started = true;
     }
@@ -57,7 +57,10 @@ final class LeaseTerms implements Lease.Terms {
                 && !one.database().equals(other.database());
     }
 
-    /** Returns null if one has not been reached or has no stable id: the list could then be taken for a conflict. */
+    /**
+     * Returns null if a database has not been reached or has no stable id, because an incomplete list could be mistaken
+     * for a conflict.
+     */
     private static @Nullable List<DatabaseRef> databases(List<DataSourceRegistry.Member> members) {
         Set<DatabaseRef> all = new LinkedHashSet<>();
         for (DataSourceRegistry.Member member : members) {

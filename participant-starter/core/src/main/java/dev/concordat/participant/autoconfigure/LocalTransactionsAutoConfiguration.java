@@ -19,14 +19,17 @@ import org.springframework.transaction.ConfigurableTransactionManager;
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.util.ClassUtils;
 
-/** Lets Spring tell which local transactions it begins, suspends and ends, and which of them were declared as new. */
+/**
+ * Registers the hooks that track which local transactions Spring begins, suspends and completes, and which of them are
+ * declared {@code REQUIRES_NEW}.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnClass(name = "org.springframework.transaction.TransactionExecutionListener")
 @EnableConfigurationProperties(IndependentPackagesProperties.class)
 class LocalTransactionsAutoConfiguration {
 
-    /** Hibernate's SessionFactory is one of JPA's too. */
+    /** The JPA check also covers Hibernate's SessionFactory, which is an EntityManagerFactory. */
     private static final boolean JPA_IS_PRESENT = ClassUtils.isPresent(
             "jakarta.persistence.EntityManagerFactory", LocalTransactionsAutoConfiguration.class.getClassLoader());
 
@@ -45,7 +48,10 @@ class LocalTransactionsAutoConfiguration {
         };
     }
 
-    /** One that does not show its DataSource may have any, unless it is one of messages or documents. */
+    /**
+     * A manager that does not expose its DataSource is assumed to participate, unless it manages another kind of
+     * resource, such as a message broker or a document store.
+     */
     private static boolean takesPart(Object manager) {
         List<DataSource> known = HeldDataSources.of(manager);
         return known.isEmpty() ? !isOfAnotherKind(manager) : known.stream().anyMatch(DataSourceChain::enlists);

@@ -6,7 +6,7 @@ import org.springframework.context.annotation.ConditionContext;
 import org.springframework.context.annotation.ConfigurationCondition;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
-/** There is any DataSource bean, also one that is no candidate for injection without its qualifier. */
+/** Matches if any DataSource bean exists, including one that can only be injected with its qualifier. */
 final class OnDataSource implements ConfigurationCondition {
 
     @Override

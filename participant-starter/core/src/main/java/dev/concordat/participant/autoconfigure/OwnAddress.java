@@ -81,7 +81,7 @@ final class OwnAddress {
         return text.replaceFirst("/+$", "");
     }
 
-    /** As Spring Boot has it: any setting of the kind turns it on. */
+    /** As in Spring Boot, any {@code server.ssl} property enables TLS unless {@code enabled} is false. */
     private static boolean speaksTls(Environment environment) {
         return Binder.get(environment)
                 .bind("server.ssl", Bindable.mapOf(String.class, Object.class))

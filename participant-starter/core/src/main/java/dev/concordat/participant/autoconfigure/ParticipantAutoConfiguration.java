@@ -26,7 +26,7 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
-/** The participant's side: everything about the database. */
+/** Auto-configures the participant: all beans that concern the databases. */
 @AutoConfiguration(after = {ConcordatAutoConfiguration.class, DataSourceAutoConfiguration.class})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSource.class)
@@ -34,7 +34,7 @@ import org.springframework.core.env.Environment;
 @Import({ParticipantStartConfiguration.class, DeliveryConfiguration.class})
 class ParticipantAutoConfiguration {
 
-    /** Of Tomcat and of Jetty. */
+    /** The default thread pool size of Tomcat and Jetty. */
     private static final int USUAL_THREADS = 200;
 
     @Bean
@@ -82,14 +82,17 @@ class ParticipantAutoConfiguration {
         return new DeferredCallbacks(threads, properties.kept(), System::nanoTime);
     }
 
-    /** What asks the driver is no bean of its own: where all databases are embedded, its classes may not be there. */
+    /**
+     * The metadata cache uses the JDBC driver, so it is not a bean: if all databases are embedded, the driver's classes
+     * may be absent.
+     */
     @Bean
     @ConditionalOnMissingBean(BranchResource.class)
     Databases concordatBranchResource() {
         return new Databases(new ConnectionMetadataCache());
     }
 
-    /** One for all databases: those of one server share its slots. */
+    /** One gate for all databases, because the databases of a server share its slots. */
     @Bean
     @ConditionalOnMissingBean
     SlotGate concordatSlotGate(ConcordatProperties properties, Environment environment) {
@@ -134,7 +137,7 @@ class ParticipantAutoConfiguration {
         return arrivals;
     }
 
-    /** Calls that begin must find a connection too: none is held where there is only one. */
+    /** Always leaves one connection for new calls, so a pool of one connection holds no transaction open. */
     private static int mostHeld(ConcordatProperties.Participant participant, int connections) {
         Integer most = participant.maxHeld();
         return Math.min(connections - 1, most == null ? Math.max(1, connections / 2) : most);

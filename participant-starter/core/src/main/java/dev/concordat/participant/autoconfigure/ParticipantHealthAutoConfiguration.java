@@ -9,7 +9,7 @@ import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEn
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Shows the doctor's findings as health, where health is shown. */
+/** Registers the {@code concordat} health indicator if Spring Boot's health support is present. */
 @AutoConfiguration(after = ParticipantAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})

@@ -27,7 +27,7 @@ final class ParticipantLifecycle
 
     private static final int TASKS = 3;
 
-    /** Between two looks while branches wait for slots: as long as some transactions take. */
+    /** The interval between checks while branches wait for slots; about the duration of some transactions. */
     private static final Duration GLANCE = Duration.ofMillis(20);
 
     private final ApplicationContext context;
@@ -41,7 +41,9 @@ final class ParticipantLifecycle
     private volatile boolean closing;
 
     /**
-     * @param deliveries creates one for each start; null if this service cannot participate
+     * Creates a lifecycle that is not running yet.
+     *
+     * @param deliveries creates a delivery for each start; returns null if this service cannot participate
      * @param started runs when the web server has its port
      */
     ParticipantLifecycle(

@@ -9,7 +9,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 
-/** Shows the slots for prepared transactions as meters, where the application has meters. */
+/** Registers the meters for prepared-transaction slots if Micrometer is present. */
 @AutoConfiguration(after = ParticipantAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnClass(MeterRegistry.class)

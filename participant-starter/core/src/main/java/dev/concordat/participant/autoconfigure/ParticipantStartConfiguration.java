@@ -9,7 +9,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
 
-/** What is there before any DataSource is: static, as a post-processor needs it. */
+/**
+ * Declares the beans that must exist before any DataSource. The methods are static because a post-processor needs these
+ * beans.
+ */
 @Configuration(proxyBeanMethods = false)
 @Import(DatabaseMaintenanceConfiguration.class)
 class ParticipantStartConfiguration {

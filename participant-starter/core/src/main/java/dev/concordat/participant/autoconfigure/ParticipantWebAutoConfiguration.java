@@ -29,14 +29,17 @@ import org.springframework.core.Ordered;
 import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
-/** The server's side, for servlet applications. */
+/** Auto-configures the filters and the callback servlet of a servlet application. */
 @AutoConfiguration(after = ParticipantAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass({DispatcherServlet.class, FilterRegistrationBean.class})
 class ParticipantWebAutoConfiguration {
 
-    /** Outside of everything that may answer by itself, but inside of Boot's observations and character encoding. */
+    /**
+     * Before all filters that may send a response themselves, but after Boot's observation and character encoding
+     * filters.
+     */
     static final int FILTER_ORDER = Ordered.HIGHEST_PRECEDENCE + 10;
 
     @Bean
@@ -50,7 +53,7 @@ class ParticipantWebAutoConfiguration {
         if (identity.missing() != null) {
             return registration(new NoParticipantFilter(), FILTER_ORDER);
         }
-        // A search in the context for each request costs as much as the rest of the filter.
+        // Cached, because a bean lookup per request costs as much as the rest of the filter.
         Supplier<@Nullable DataSourceRegistry> known = SingletonSupplier.ofNullable(arrivals::getIfAvailable);
         BranchContextFilter filter = new BranchContextFilter(
                 identity.participant(),
@@ -67,7 +70,7 @@ class ParticipantWebAutoConfiguration {
         return registration(filter, FILTER_ORDER);
     }
 
-    /** Inside of the other, so that an answer to a refusal gets the header with the branches. */
+    /** Runs inside the branch context filter, so that the response to a refusal gets the branch list header. */
     @Bean
     @ConditionalOnMissingBean(name = "concordatRefusalFilter")
     FilterRegistrationBean<RefusalFilter> concordatRefusalFilter() {

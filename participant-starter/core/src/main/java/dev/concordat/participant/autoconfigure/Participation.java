@@ -1,16 +1,16 @@
 package dev.concordat.participant.autoconfigure;
 
 /**
- * Whether something of the application takes part in global transactions.
+ * Describes whether one bean of the application participates in global transactions.
  *
- * @param kind what it is, such as {@code RestClient}
- * @param name of its bean
- * @param status whether it does
- * @param because in a few words
+ * @param kind the kind of bean, such as {@code RestClient}
+ * @param name the bean name
+ * @param status whether it participates
+ * @param because a short reason
  */
 record Participation(String kind, String name, Status status, String because) {
 
-    /** What is known. */
+    /** Whether a bean participates, as far as that is known. */
     enum Status {
         TAKES_PART("participates"),
         TAKES_NO_PART("does not participate"),
@@ -28,11 +28,11 @@ record Participation(String kind, String name, Status status, String because) {
         }
     }
 
-    /** Somebody who knows of one kind. */
+    /** Reports the participation of one kind of bean. */
     @FunctionalInterface
     interface Source {
 
-        /** All of the kind, each as it is now. */
+        /** Returns the current status of all beans of this kind. */
         Iterable<Participation> all();
     }
 }

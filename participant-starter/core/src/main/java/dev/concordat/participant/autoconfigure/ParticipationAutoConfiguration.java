@@ -26,7 +26,10 @@ import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** What takes part in global transactions and what does not: said at start, and watched for afterwards. */
+/**
+ * Configures the startup report on which beans participate in global transactions, and the detection of writes outside
+ * them at run time.
+ */
 @AutoConfiguration(after = ConcordatAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(WritesOutsideProperties.class)
@@ -49,7 +52,7 @@ class ParticipationAutoConfiguration {
         return new ParticipationReport(sources);
     }
 
-    /** An executor carries a scope only where something says so. */
+    /** Reports executors as unknown: their tasks join a transaction only if its context is propagated. */
     @Bean
     @ConditionalOnMissingBean(name = "concordatExecutorParticipation")
     Participation.Source concordatExecutorParticipation(ListableBeanFactory beans) {
@@ -83,7 +86,7 @@ class ParticipationAutoConfiguration {
             };
         }
 
-        /** Those that have been made: a report makes none. */
+        /** Reports only beans that already exist, because the report must not create any. */
         private static <C> List<Participation> all(
                 ConfigurableListableBeanFactory beans,
                 Class<C> type,

@@ -6,7 +6,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
-/** Says once, in a line for each, which clients and executors of the application take part in global transactions. */
+/**
+ * Logs at startup whether the application's clients and executors participate in global transactions, one line per
+ * bean.
+ */
 final class ParticipationReport implements ApplicationListener<ApplicationReadyEvent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParticipationReport.class);
@@ -22,7 +25,7 @@ final class ParticipationReport implements ApplicationListener<ApplicationReadyE
         sources.orderedStream().forEach(ParticipationReport::tell);
     }
 
-    /** A report must never end a start: what it looks at may be a mock. */
+    /** The report must never fail the startup; an inspected bean may be a mock. */
     private static void tell(Participation.Source source) {
         try {
             source.all()

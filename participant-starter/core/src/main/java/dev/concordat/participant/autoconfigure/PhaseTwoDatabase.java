@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connections that finish branches: to the application's database, never bound to a branch, and of a pool of their own
- * where the application's is HikariCP. They are made as the application's are: by its initialisation SQL, schema, catalog
- * and driver settings, and with the credentials that its pool has at that moment, however they were changed. Not itself a
- * DataSource bean, which would be in the way of the application's.
+ * Provides the connections that finish branches in one of the application's databases. They are never bound to a
+ * branch, and have their own pool if the application uses HikariCP. That pool copies the application's initialization
+ * SQL, schema, catalog and driver settings, and uses the current credentials of the application's pool, however they
+ * were changed. It is not a DataSource bean, which would interfere with the application's.
  */
 final class PhaseTwoDatabase implements AutoCloseable {
 
@@ -24,7 +24,10 @@ final class PhaseTwoDatabase implements AutoCloseable {
     private static final int USUAL_SIZE = 10;
     private static final String NAME = "concordat-phase-two";
 
-    /** With this system property HikariCP logs in by {@code getUsername()} and {@code getPassword()} of a subclass. */
+    /**
+     * With this system property, HikariCP takes the credentials from a subclass's {@code getUsername()} and {@code
+     * getPassword()}.
+     */
     private static final String OVERRIDDEN_GETTERS = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
 
     private final DataSource plain;
@@ -34,7 +37,7 @@ final class PhaseTwoDatabase implements AutoCloseable {
     private volatile @Nullable Credentials login;
     private volatile boolean keepsLogin;
 
-    /** With at most {@code size} connections, each waited for no longer than {@code patience}. */
+    /** Creates a pool of at most {@code size} connections, with {@code patience} as the connection timeout. */
     PhaseTwoDatabase(String source, DataSource plain, int size, Duration patience) throws SQLException {
         this.plain = plain;
         if (plain.isWrapperFor(HikariDataSource.class)) {
@@ -75,9 +78,9 @@ final class PhaseTwoDatabase implements AutoCloseable {
         config.setAutoCommit(true);
         config.setMaximumPoolSize(size);
         config.setMinimumIdle(0);
-        // Whoever asks comes again; meanwhile a database that is out of reach must not hold up its thread.
+        // Callers retry, so an unreachable database must not block their threads for long.
         config.setConnectionTimeout(Math.min(application.getConnectionTimeout(), Math.max(250, patience.toMillis())));
-        // The application's own pool says whether the database is there at start.
+        // The application's own pool reports a database that is unreachable at startup.
         config.setInitializationFailTimeout(-1);
     }
 
@@ -97,7 +100,10 @@ final class PhaseTwoDatabase implements AutoCloseable {
         return isFormerLogin() ? login : current();
     }
 
-    /** Whether the application's pool logs in as somebody else than when this one was made, or was told last. */
+    /**
+     * Returns whether the user of the application's pool has changed since this object was created or last adopted a
+     * new login.
+     */
     boolean hasAnotherLogin() {
         Credentials now = current();
         Credentials before = login;
@@ -105,10 +111,10 @@ final class PhaseTwoDatabase implements AutoCloseable {
     }
 
     /**
-     * The application's pool logs in as somebody else now.
+     * Records that the application's pool now uses another database user.
      *
-     * @param apart whether there are other connections for that: these go on as the login that they have, which what it
-     *     has prepared belongs to
+     * @param apart whether the new user has separate phase-two connections. If so, these connections keep the previous
+     *     user, which owns the branches that it prepared
      */
     void loginHasChanged(boolean apart) {
         keepsLogin |= apart;
@@ -117,12 +123,12 @@ final class PhaseTwoDatabase implements AutoCloseable {
         }
     }
 
-    /** Whether the application's pool has left the login that is kept here. */
+    /** Returns whether these connections keep a login that the application's pool no longer uses. */
     boolean isFormerLogin() {
         return keepsLogin && hasAnotherLogin();
     }
 
-    /** The DataSource of the application that it is made after. */
+    /** Returns the application's DataSource from which these connections are derived. */
     DataSource plain() {
         return plain;
     }
@@ -139,17 +145,17 @@ final class PhaseTwoDatabase implements AutoCloseable {
         }
     }
 
-    /** How many connections the application has; a usual number where that is not known. */
+    /** Returns the size of the application's pool, or a typical size if it is unknown. */
     int applicationSize() {
         return application == null ? USUAL_SIZE : application.getMaximumPoolSize();
     }
 
-    /** Whether the application has closed the pool that this one is made after. */
+    /** Returns whether the application has closed the pool from which this one is derived. */
     boolean isOrphan() {
         return application != null && application.isClosed();
     }
 
-    /** Ends what the application does in its own pool, by breaking its connections. */
+    /** Closes the application's pool, which aborts the work on its connections. */
     void closeApplication() {
         if (application != null) {
             application.close();

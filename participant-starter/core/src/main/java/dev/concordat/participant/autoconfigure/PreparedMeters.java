@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** Shows what the doctors saw last: a scrape asks no database, and does not wait for one that is gone. */
+/**
+ * Publishes the results of the last database checks as gauges. A scrape therefore queries no database, and does not
+ * block on an unreachable one.
+ */
 final class PreparedMeters implements MeterBinder {
 
     private final Supplier<List<DatabaseChecker>> doctors;
@@ -39,7 +42,7 @@ final class PreparedMeters implements MeterBinder {
         return vitals.prepared().size();
     }
 
-    /** Not a number until a database has been looked at. */
+    /** Returns the value for the database with the fewest free slots, or NaN until a database has been checked. */
     private double ofTheTightest(ToDoubleFunction<DatabaseChecker.Vitals> value) {
         return doctors.get().stream()
                 .map(DatabaseChecker::last)

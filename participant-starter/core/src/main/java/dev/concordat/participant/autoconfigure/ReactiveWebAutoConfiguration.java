@@ -12,7 +12,9 @@ import org.springframework.core.annotation.Order;
 import org.springframework.web.server.WebFilter;
 import reactor.core.publisher.Mono;
 
-/** The server's side for reactive applications: they say that they take no part, instead of taking none silently. */
+/**
+ * Makes a reactive application reject the calls of a global transaction, instead of silently serving them outside it.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.REACTIVE)

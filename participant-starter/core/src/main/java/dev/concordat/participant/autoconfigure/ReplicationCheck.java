@@ -30,7 +30,7 @@ final class ReplicationCheck {
 
     private ReplicationCheck() {}
 
-    /** Logs a warning for the database behind {@code dataSource}, if its settings call for one. */
+    /** Logs a warning if the replication settings of the database behind {@code dataSource} are unsafe. */
     static void run(String source, DataSource dataSource) {
         try {
             examine(dataSource)

@@ -26,9 +26,10 @@ import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /**
- * Says of each method that is declared {@code REQUIRES_NEW}, by whatever means, that it is: one advisor outside of Spring's
- * begins to say so, one inside ends it. After those that make proxies, and before the one that puts
- * {@code @GlobalTransactional} directly outside of the local transaction, and so inside of ours.
+ * Marks the calls of methods that are declared {@code REQUIRES_NEW}, by annotation or otherwise. An advisor outside
+ * Spring's transaction advisor sets the mark, and one inside it clears the mark. This post-processor runs after those
+ * that create proxies and before the one for {@code @GlobalTransactional}, whose advisor is placed directly outside the
+ * local transaction and therefore inside the marking advisor.
  */
 final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
 
@@ -54,7 +55,7 @@ final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostP
         return bean;
     }
 
-    /** A proxy may be around another one, as those of repositories are. */
+    /** Also searches nested proxies, such as those of repositories. */
     private void lookFor(Advised advised, String name) {
         Advisor[] advisors = advised.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
@@ -85,7 +86,7 @@ final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostP
         advised.addAdvisor(position, new DefaultPointcutAdvisor(declared, new Asking(told)));
     }
 
-    /** Matches nothing else, so that all other methods are called as before. */
+    /** Matches only {@code REQUIRES_NEW} methods, so that other methods are unaffected. */
     private static final class Declared extends StaticMethodMatcherPointcut {
 
         private final TransactionAttributeSource source;
@@ -102,7 +103,10 @@ final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostP
                     && !isGlobal(AopUtils.getMostSpecificMethod(method, type), type);
         }
 
-        /** Its local transaction is the global one's, whether that begins there or is joined. */
+        /**
+         * The local transaction of a {@code @GlobalTransactional} method belongs to the global transaction, whether the
+         * method begins or joins it.
+         */
         private static boolean isGlobal(Method method, Class<?> type) {
             return AnnotatedElementUtils.hasAnnotation(method, GlobalTransactional.class)
                     || AnnotatedElementUtils.hasAnnotation(type, GlobalTransactional.class);

@@ -33,7 +33,7 @@ final class SlotCapacity {
         this.reserve = reserve;
     }
 
-    /** Uses what the last examination of each database found, and logs each finding once. */
+    /** Compares the pool sizes with the result of each database's last check, and logs each finding once. */
     void check(List<DataSourceRegistry.Member> members) {
         Map<String, Demand> servers = new HashMap<>();
         for (DataSourceRegistry.Member member : members) {

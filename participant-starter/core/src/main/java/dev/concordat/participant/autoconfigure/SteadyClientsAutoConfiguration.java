@@ -14,7 +14,10 @@ import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.client.ClientHttpRequestFactory;
 
-/** Keeps the clients that Boot makes from following redirects unseen, inside of global transactions only. */
+/**
+ * Prevents the clients that Spring Boot builds from following redirects automatically during global transactions, where
+ * the starter has to see every response.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnClass(ClientHttpRequestFactoryBuilder.class)
@@ -32,7 +35,7 @@ class SteadyClientsAutoConfiguration {
         };
     }
 
-    /** Makes two of each. */
+    /** Builds each request factory in two variants: with the application's settings, and with redirects disabled. */
     private record Steady(ClientHttpRequestFactoryBuilder<?> builder)
             implements ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> {
 

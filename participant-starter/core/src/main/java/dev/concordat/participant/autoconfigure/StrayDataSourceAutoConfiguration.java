@@ -6,7 +6,9 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 
-/** Looks for DataSources that are no beans, also where no DataSource is one. */
+/**
+ * Configures the check for DataSources that are not beans. It applies even if the application has no DataSource bean.
+ */
 @AutoConfiguration(after = ParticipantAutoConfiguration.class)
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 class StrayDataSourceAutoConfiguration {

@@ -14,8 +14,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Refuses a start in which a bean works with a DataSource about which nothing was decided: one that was made by hand, or
- * taken out of its wrapper. What is written through it would be committed whatever becomes of the global transaction.
+ * Fails the startup if a bean uses a DataSource that is neither enlisted nor excluded, because it was created outside
+ * the context or unwrapped. Writes through it would commit regardless of the global transaction's outcome.
  */
 final class StrayDataSources implements SmartInitializingSingleton {
 
@@ -56,7 +56,7 @@ final class StrayDataSources implements SmartInitializingSingleton {
         }
     }
 
-    /** A bean that was made before the post-processor of this starter has never passed it. */
+    /** Detects a DataSource bean that was created before the starter's post-processor, and so was not wrapped. */
     private static void checkBean(String name, DataSource dataSource) {
         if (DataSourceChain.enlists(dataSource)) {
             return;
@@ -111,7 +111,7 @@ final class StrayDataSources implements SmartInitializingSingleton {
         }
     }
 
-    /** A wrapper that does not say what it wraps is asked for a connection. */
+    /** Inspects a connection, because some wrappers do not expose their target. */
     private static boolean handsOutEnlisting(String name, DataSource dataSource) {
         try {
             return EnlistingDataSource.handsOutEnlisting(dataSource);

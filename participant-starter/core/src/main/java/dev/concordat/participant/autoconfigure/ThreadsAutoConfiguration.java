@@ -18,7 +18,9 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
 
-/** Takes global transactions to the threads of executors, of {@code @Async}, of circuit breakers and of bulkheads. */
+/**
+ * Propagates global transactions to the threads of executors, {@code @Async} methods, circuit breakers and bulkheads.
+ */
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ThreadsProperties.class)

@@ -15,15 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tokens that a file holds, one on each line: what this service shows to the coordinators, or what they may show to it. The
- * file is looked at again as tokens are needed, at most every {@link #PAUSE}. While it cannot be used, the tokens from
- * before stay. Safe for use by many threads.
+ * Supplies the tokens in a file, one per line: either the token that this service sends to the coordinators, or those
+ * that it accepts from them. The file is reread on use, at most once per {@link #PAUSE}. While it is unusable, the
+ * previous tokens remain in effect. Thread-safe.
  */
 final class TokenFile implements Supplier<List<String>> {
 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** An old one and its successor, and some more. */
+    /** Allows an old token and its successor during a rotation, with some headroom. */
     static final int MOST = 16;
 
     private static final int MAX_BYTES = 16 * 1024;
@@ -46,17 +46,17 @@ final class TokenFile implements Supplier<List<String>> {
     }
 
     /**
-     * What this service shows to the coordinators; null if it has no token.
+     * Returns the token that this service sends to the coordinators; null if it has none.
      *
-     * @param token as it stands in the settings
-     * @param file that holds it instead
+     * @param token the value of the token property
+     * @param file the file that contains the token instead
      */
     static @Nullable Supplier<String> shown(@Nullable String token, @Nullable String file) {
         Supplier<List<String>> one = of("concordat.coordinator.token", token, file, 1);
         return one == null ? null : () -> one.get().get(0);
     }
 
-    /** Those of which callbacks must carry one; null if they need none. */
+    /** Returns the tokens of which a callback must carry one; null if callbacks need no token. */
     static @Nullable Supplier<List<String>> taken(@Nullable String token, @Nullable String file) {
         return of("concordat.participant.token", token, file, MOST);
     }

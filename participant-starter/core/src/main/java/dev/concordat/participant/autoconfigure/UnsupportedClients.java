@@ -7,7 +7,10 @@ import java.util.stream.Stream;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.util.ClassUtils;
 
-/** Beans that lead to where nothing takes part, known by their types, whose libraries need not be there. */
+/**
+ * Reports beans of client types that cannot participate in global transactions. The types are matched by name, so their
+ * libraries are optional.
+ */
 final class UnsupportedClients implements Participation.Source {
 
     private static final String AT_ONCE =
@@ -22,7 +25,7 @@ final class UnsupportedClients implements Participation.Source {
         this(beans, known());
     }
 
-    /** {@code because} says of each type why. */
+    /** {@code because} maps each type name to the reason why it does not participate. */
     UnsupportedClients(ListableBeanFactory beans, Map<String, String> because) {
         this.beans = beans;
         this.because = because;

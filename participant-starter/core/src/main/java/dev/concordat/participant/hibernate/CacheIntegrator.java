@@ -7,7 +7,7 @@ import org.hibernate.event.service.spi.EventListenerRegistry;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.integrator.spi.Integrator;
 
-/** Keeps Hibernate's second-level cache from showing the changes of a branch before its outcome. */
+/** Prevents Hibernate's second-level cache from exposing the changes of a branch before its outcome is known. */
 public final class CacheIntegrator implements Integrator {
 
     @Override

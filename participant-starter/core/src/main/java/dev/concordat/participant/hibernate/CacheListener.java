@@ -26,8 +26,8 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * What a branch changes stays locked in the cache until its outcome. Hibernate locks it too, until the local transaction
- * ends, and then puts the new value in its place: as there is another lock, it does not.
+ * Keeps the cache entries that a branch changes locked until its outcome. Hibernate also locks them until the local
+ * transaction ends, and would then store the new values. The additional lock prevents that.
  */
 final class CacheListener
         implements PostInsertEventListener,
@@ -94,7 +94,7 @@ final class CacheListener
     }
 
     private static void changed(AbstractCollectionEvent event) {
-        // A stateless session sends collection events without itself.
+        // The collection events of a stateless session have no session.
         SharedSessionContractImplementor session = event.getSession();
         Object id = event.getAffectedOwnerIdOrNull();
         if (!isBranch() || session == null || id == null) {

@@ -17,8 +17,8 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * What one local transaction that is a branch has locked in the cache. Released by the outcome, or when the local
- * transaction fails; then whatever is read is put into the cache anew.
+ * Holds the second-level cache locks of one branch. They are released when the outcome arrives or the local transaction
+ * fails, after which reads populate the cache again.
  */
 final class CacheLocks implements TransactionSynchronization {
 
@@ -32,7 +32,7 @@ final class CacheLocks implements TransactionSynchronization {
         this.factory = factory;
     }
 
-    /** Those of the transaction that this thread is in. */
+    /** Returns the locks of the current thread's local transaction, creating them on first use. */
     static CacheLocks ofTransaction(SessionFactoryImplementor factory) {
         Key key = new Key(factory);
         if (TransactionSynchronizationManager.getResource(key) instanceof CacheLocks present) {
@@ -47,7 +47,7 @@ final class CacheLocks implements TransactionSynchronization {
 
     private record Key(SessionFactoryImplementor factory) {}
 
-    /** Ends with the local transaction, on its thread, whenever the locks are released. */
+    /** Unbinds the locks from the thread when the local transaction ends, regardless of when they are released. */
     private record Bound(Key key, CacheLocks locks) implements TransactionSynchronization {
         @Override
         public void suspend() {

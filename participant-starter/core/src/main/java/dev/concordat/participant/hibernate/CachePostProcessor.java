@@ -47,7 +47,12 @@ public final class CachePostProcessor implements BeanPostProcessor, SmartInitial
         return bean;
     }
 
-    /** @param mayBlock whether the factory may still be bootstrapping in the background, which the startup must not wait for */
+    /**
+     * Registers the listeners now, or after all singletons have been created.
+     *
+     * @param mayBlock whether the factory may still be bootstrapping in the background, which the startup must not wait
+     *     for
+     */
     private void register(Supplier<@Nullable EntityManagerFactory> source, boolean mayBlock) {
         Runnable registration = () -> {
             if (source.get() instanceof SessionFactory hibernate) {

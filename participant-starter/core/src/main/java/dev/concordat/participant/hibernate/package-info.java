@@ -1,4 +1,7 @@
-/** Keeps Hibernate's second-level cache from acting before the outcome. Loaded by Hibernate, where there is one. */
+/**
+ * Hibernate listeners that defer second-level cache updates until the outcome of a branch. Used only if Hibernate is
+ * present.
+ */
 @NullMarked
 package dev.concordat.participant.hibernate;
 

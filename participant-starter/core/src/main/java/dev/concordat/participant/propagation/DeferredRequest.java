@@ -14,7 +14,10 @@ import org.springframework.http.client.ClientHttpRequestFactory;
 import org.springframework.http.client.ClientHttpResponse;
 import org.springframework.util.FastByteArrayOutputStream;
 
-/** A request that shows only when it is sent whether it belongs to a global transaction. Not thread-safe. */
+/**
+ * A request that chooses its HTTP client only on execution, when its headers show whether it belongs to a global
+ * transaction. Not thread-safe.
+ */
 final class DeferredRequest implements ClientHttpRequest {
 
     private final URI address;

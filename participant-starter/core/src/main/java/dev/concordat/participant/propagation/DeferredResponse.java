@@ -7,7 +7,7 @@ import org.springframework.http.HttpStatusCode;
 import org.springframework.http.client.ClientHttpResponse;
 
 /**
- * An answer as it came, from a client that was told not to follow redirects.
+ * An unmodified response from a client whose redirects are disabled.
  *
  * @param follows whether the application wants redirects to be followed
  */

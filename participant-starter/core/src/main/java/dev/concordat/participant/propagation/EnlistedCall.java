@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of a global transaction, and what became of it. It ends once, by {@link #answered} or {@link #lost}; what
- * comes later is passed over, as clients that cancel and complete at once may say both.
+ * An outgoing call that has a branch in the global transaction, and records its result. Only the first invocation of
+ * {@link #answered} or {@link #lost} counts, because a client that cancels and completes concurrently may report both.
  */
 final class EnlistedCall implements OutgoingCall {
 
@@ -95,7 +95,10 @@ final class EnlistedCall implements OutgoingCall {
         }
     }
 
-    /** Its own branch, or the one in one of its databases, whose name is no number as those of its calls are. */
+    /**
+     * Returns whether this is the callee's own branch, or its branch in one of its databases. The suffix of a database
+     * branch starts with a letter, while those of the callee's outgoing calls are numbers.
+     */
     private boolean isOfTheCallee(String name) {
         String given = branch.value();
         return name.equals(given)
@@ -104,7 +107,10 @@ final class EnlistedCall implements OutgoingCall {
                         && Character.isLetter(name.charAt(given.length() + 1)));
     }
 
-    /** Nobody listened, and who knows what was done: a success cannot be part of this transaction. */
+    /**
+     * Handles a response without the branch list. The callee's work is unknown, so a successful response cannot be part
+     * of this transaction.
+     */
     private void missing(int status) {
         String answer = Target.of(address) + " returned " + status + " without the header " + BranchesHeader.NAME;
         if (status >= FIRST_SUCCESS && status < FIRST_REDIRECT) {

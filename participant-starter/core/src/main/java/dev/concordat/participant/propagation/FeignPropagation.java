@@ -82,7 +82,10 @@ public final class FeignPropagation implements Capability {
         }
     }
 
-    /** Whether it is known not to follow redirects where it is told not to; of any other the participant must beware. */
+    /**
+     * Returns whether the client is known to honor disabled redirects. For any other client, the participant must
+     * assume that redirects are followed.
+     */
     private static boolean obeys(Client client) {
         String type = client.getClass().getName();
         return type.equals("feign.Client$Default")

@@ -37,12 +37,14 @@ public final class NonRedirectingConnector implements ClientHttpConnector {
         this.follows = follows;
     }
 
-    /** Stands in Reactor's context of a call of a global transaction. */
+    /** Marks a call of a global transaction in Reactor's context. */
     static final class Answering {
 
         private volatile boolean redirectOurs;
 
-        /** Whether the application wants redirects to be followed, and the connector leaves that to us. */
+        /**
+         * Returns whether the application wants redirects to be followed and the connector leaves that to the filter.
+         */
         boolean isRedirectOurs() {
             return redirectOurs;
         }

@@ -16,7 +16,10 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class NonRedirectingRequestFactory implements ClientHttpRequestFactory {
 
-    /** Those that are known to heed the setting. By name, as each has its library, which may not be there. */
+    /**
+     * The factories that are known to honor the redirect setting. They are listed by name because their libraries are
+     * optional.
+     */
     private static final Set<String> KNOWN = Set.of(
             "org.springframework.http.client.HttpComponentsClientHttpRequestFactory",
             "org.springframework.http.client.JdkClientHttpRequestFactory",
@@ -62,7 +65,7 @@ public final class NonRedirectingRequestFactory implements ClientHttpRequestFact
 
     boolean isKnownToStay() {
         Class<?> type = still().getClass();
-        // Boot's own variant of the simple one is a nested class.
+        // Boot's variant of SimpleClientHttpRequestFactory is a nested subclass.
         return KNOWN.contains(type.getName())
                 || (type.getSuperclass() != null
                         && type.getSuperclass()

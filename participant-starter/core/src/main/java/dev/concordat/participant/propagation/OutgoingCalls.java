@@ -33,7 +33,7 @@ public final class OutgoingCalls {
         this(hosts, System::nanoTime);
     }
 
-    /** {@code nanos} is a monotonic clock: what is known of other services is known for a day. */
+    /** {@code nanos} is a monotonic clock, by which cached information about other services expires after a day. */
     OutgoingCalls(PropagationHosts hosts, LongSupplier nanos) {
         this.hosts = new HostRules(hosts);
         this.seen = new ExpiringCache<>(MAX_REMEMBERED, KEPT, nanos);
@@ -123,7 +123,10 @@ public final class OutgoingCalls {
         return new EnlistedCall(this, scope, branch, address);
     }
 
-    /** A header that was copied from the request at hand is not ours: its votes would go to nobody. */
+    /**
+     * Returns whether the header belongs to a call that this scope has opened. A header that was copied from the
+     * incoming request does not, and its votes would be lost.
+     */
     private static boolean isOpen(BranchScope scope, @Nullable String present) {
         if (present == null) {
             return false;
@@ -137,7 +140,10 @@ public final class OutgoingCalls {
         }
     }
 
-    /** Who answered at this address before, so that an abort can name the participant of a call that was lost. */
+    /**
+     * Returns the participant that previously responded at this address, so that an abort can name the participant of a
+     * lost call.
+     */
     @Nullable
     ParticipantName seenAt(URI address) {
         return seen.get(String.valueOf(address.getAuthority())).orElse(null);

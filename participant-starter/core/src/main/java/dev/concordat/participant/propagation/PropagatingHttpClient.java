@@ -65,7 +65,7 @@ public final class PropagatingHttpClient extends HttpClient {
             return delegate.sendAsync(request, handler, pushes);
         }
         OutgoingCall call = opened.get();
-        // A copy that is cancelled does not cancel the exchange, so its answer is heard all the same.
+        // Canceling the dependent future does not cancel the exchange, so the response is still recorded.
         return delegate.sendAsync(with(request, call), handler, pushes).whenComplete((response, thrown) -> {
             if (response != null) {
                 answered(call, response);

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param allowed {@code host}, {@code host:port}, {@code *.suffix} or a URL, whose path is a prefix and whose scheme is
  *     ignored
- * @param excluded of the same forms; wins over {@code allowed}
+ * @param excluded entries of the same forms, which take precedence over {@code allowed}
  */
 public record PropagationHosts(List<String> allowed, List<String> excluded) {
     public PropagationHosts {

@@ -6,14 +6,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an answer sends its caller, by the rules that browsers and the usual clients follow.
+ * The request that follows a redirect response, by the rules of browsers and common HTTP clients.
  *
- * @param keepsBody whether the request is made again as it was; otherwise it becomes one without a body
- * @param sameOrigin whether credentials may go along
+ * @param keepsBody whether the request is repeated unchanged; otherwise it is sent without a body
+ * @param sameOrigin whether the target has the same origin, so that credentials may be sent
  */
 record Redirect(URI address, String method, boolean keepsBody, boolean sameOrigin) {
 
-    /** Most hops of one call. */
+    /** The maximum number of redirects of one call. */
     static final int MAX_HOPS = 10;
 
     private static final int MOVED = 301;
@@ -22,7 +22,10 @@ record Redirect(URI address, String method, boolean keepsBody, boolean sameOrigi
     private static final int TEMPORARY = 307;
     private static final int PERMANENT = 308;
 
-    /** Empty if the answer is none that a client follows: neither from https to http nor to other schemes. */
+    /**
+     * Returns empty if the response is not a redirect that a client follows. Redirects from https to http and to other
+     * schemes are not followed.
+     */
     static Optional<Redirect> of(String method, URI address, int status, @Nullable String location) {
         if (location == null || !isRedirect(status)) {
             return Optional.empty();
@@ -51,7 +54,7 @@ record Redirect(URI address, String method, boolean keepsBody, boolean sameOrigi
         return status == MOVED || status == FOUND || status == SEE_OTHER || status == TEMPORARY || status == PERMANENT;
     }
 
-    /** Whether a header of the request goes along. */
+    /** Returns whether this header of the original request is sent to the new address. */
     boolean carries(String header) {
         String name = lower(header);
         if (!keepsBody && (name.startsWith("content-") || name.equals("transfer-encoding"))) {

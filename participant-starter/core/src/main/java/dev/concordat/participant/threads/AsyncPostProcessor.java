@@ -34,7 +34,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
         return bean;
     }
 
-    /** A proxy may be around another one, where the order of @EnableAsync was changed. */
+    /** Also searches nested proxies, which occur if the order of {@code @EnableAsync} was changed. */
     private static void lookFor(Advised advised, String name) {
         Advisor[] advisors = advised.getAdvisors();
         for (int i = 0; i < advisors.length; i++) {
@@ -60,7 +60,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
         advised.addAdvisor(position, new DefaultPointcutAdvisor(same, new HandingOver()));
     }
 
-    /** On the caller's thread. */
+    /** Captures the context on the caller's thread. */
     private static final class HandingOver implements MethodInterceptor {
 
         @Override
@@ -70,7 +70,8 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
                 return call.proceed();
             }
             carrier.setUserAttribute(HANDED_OVER, captured.get());
-            // Out of the scope: it goes this way and no other, and a thread that is started now is no stray of it.
+            // Unbind the scope, so that only this advisor propagates it and a thread started now does not count as a
+            // stray thread.
             BranchScope.Binding outside = BranchScope.bindNone();
             try {
                 Object result = call.proceed();
@@ -87,7 +88,7 @@ public final class AsyncPostProcessor implements BeanPostProcessor {
         }
     }
 
-    /** On the thread that does the work. */
+    /** Restores the context on the thread that runs the method. */
     private static final class TakingUp implements MethodInterceptor {
 
         @Override

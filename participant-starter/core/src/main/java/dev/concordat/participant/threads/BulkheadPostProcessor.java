@@ -25,7 +25,7 @@ public final class BulkheadPostProcessor implements BeanPostProcessor {
         return bean;
     }
 
-    @SuppressWarnings({"rawtypes", "unchecked"}) // As Resilience4j declares it.
+    @SuppressWarnings({"rawtypes", "unchecked"}) // Resilience4j declares the raw type.
     private static void add(InstanceProperties properties) {
         Class<? extends ContextPropagator>[] present = properties.getContextPropagators();
         List<Class<? extends ContextPropagator>> before = present == null ? List.of() : Arrays.asList(present);

@@ -58,7 +58,7 @@ public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
             return carrying(work, carried -> target.run(carried, fallback));
         }
 
-        /** An open breaker, or a full pool, never begins the work; nobody may wait for it then. */
+        /** An open breaker or a full pool never starts the work, and the decision must not wait for it then. */
         private static <T> T carrying(Supplier<T> work, Function<Supplier<T>, T> breaker) {
             Optional<ContextSnapshot> captured = ContextSnapshot.capture();
             if (captured.isEmpty()) {

@@ -37,7 +37,7 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
         this.excluded = excluded;
     }
 
-    /** Ours around the one that was there. */
+    /** Applies the starter's decorator around the executor's existing one. */
     private record Decoration(TaskDecorator ours, @Nullable TaskDecorator present) implements TaskDecorator {
         @Override
         public Runnable decorate(Runnable task) {
@@ -64,7 +64,10 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
         return bean;
     }
 
-    /** This one asks its decorator only when the time has come, on a thread that knows nothing of the scope. */
+    /**
+     * Wraps tasks when they are scheduled. This scheduler calls its decorator only when a task is due, on a thread
+     * without the scope.
+     */
     private static Object markingWhatIsScheduled(SimpleAsyncTaskScheduler scheduler) {
         ProxyFactory factory = new ProxyFactory(scheduler);
         factory.setProxyTargetClass(true);
@@ -103,7 +106,10 @@ public final class ExecutorPostProcessor implements BeanPostProcessor {
         }
     }
 
-    /** A thread that an excluded executor starts inside a transaction would otherwise be refused its writes. */
+    /**
+     * Runs a task outside any scope. Otherwise, writes would be rejected on a thread that an excluded executor starts
+     * inside a transaction.
+     */
     private static Runnable outside(Runnable task) {
         return () -> {
             BranchScope.Binding none = BranchScope.bindNone();

@@ -3,9 +3,9 @@ package dev.concordat.participant.internal.client;
 import java.util.Set;
 
 /**
- * What the coordinators have outstanding for a participant.
+ * A participant's outstanding work, as the coordinators report it.
  *
- * @param branches that are prepared or still have to confirm an outcome
- * @param instances names of the instances that are up
+ * @param branches the number of branches that are prepared or have yet to acknowledge an outcome
+ * @param instances the names of the instances that are up
  */
 public record Backlog(int branches, Set<String> instances) {}

@@ -16,8 +16,9 @@ import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Posts on the calling thread alone. Every commit waits for two polls, and {@link java.net.http.HttpClient} passes each through
- * several threads. A request may be sent twice, if a kept connection turns out to be closed. Thread-safe.
+ * Sends POST requests entirely on the calling thread. Every commit waits for two polls, and {@link
+ * java.net.http.HttpClient} would pass each through several threads. A request may be sent twice if a keep-alive
+ * connection turns out to be closed. Thread-safe.
  */
 final class BlockingConnections {
 
@@ -25,10 +26,14 @@ final class BlockingConnections {
     private final Set<HttpURLConnection> open = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Tls tls;
 
-    /** Connections are reused only with the same factory. */
+    /** Caches the socket factory, because connections are reused only with the same factory. */
     private record Tls(SSLContext context, SSLSocketFactory sockets) {}
 
-    /** @param leader value of the header that names the leader */
+    /**
+     * A coordinator's response.
+     *
+     * @param leader the value of the header that names the leader
+     */
     record Response(int status, @Nullable String leader, String body) {}
 
     BlockingConnections(CoordinatorSettings settings) {

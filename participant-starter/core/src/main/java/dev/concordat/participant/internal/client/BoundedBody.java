@@ -10,10 +10,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import org.jspecify.annotations.Nullable;
 
-/** The text of an answer, in UTF-8; one of more than a mebibyte is broken off and ends in an {@link IOException}. */
+/** Reads a response body as UTF-8 text. A body of more than 1 MiB is canceled and fails with an {@link IOException}. */
 final class BoundedBody implements BodySubscriber<String> {
 
-    /** Several times the longest that a coordinator answers: the outcomes of 1,000 branches. */
+    /** Several times the size of a coordinator's largest response, the outcomes of 1,000 branches. */
     static final int MAX_BYTES = 1 << 20;
 
     private final BodySubscriber<String> text = BodySubscribers.ofString(StandardCharsets.UTF_8);

@@ -22,7 +22,7 @@ public final class CallbackProbe {
     /** Returned if nothing listens at the URL. */
     public static final int NO_CONNECTION = -1;
 
-    /** Returned if the probe shows nothing, as when the server requires the coordinators' certificate. */
+    /** Returned if the probe reveals nothing, for example because the server requires the coordinators' certificate. */
     public static final int INCONCLUSIVE = 0;
 
     private static final Logger LOG = LoggerFactory.getLogger(CallbackProbe.class);
@@ -34,8 +34,8 @@ public final class CallbackProbe {
             .build();
 
     /**
-     * Returns the HTTP status, or one of the constants. No token is sent, because the URL may be wrong and lead elsewhere; that the
-     * starter itself asks for one is therefore inconclusive.
+     * Returns the HTTP status, or one of the constants. No token is sent, because the URL may be wrong and lead
+     * elsewhere. A 401 from the starter itself is therefore inconclusive.
      */
     public int post(String url, String cluster) {
         String body = WireJson.MAPPER.writeValueAsString(new CallbackRequest(cluster, List.of()));

@@ -10,13 +10,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Where calls to coordinators are made and their answers handed on. Never the common pool: that is the application's, and all of its
- * threads may be waiting for those very answers, as in a parallel stream. There are as many as calls are under way, and those without
- * work end by themselves. Thread-safe.
+ * The thread pool that calls the coordinators and completes the resulting futures. The common pool is not used, because
+ * it belongs to the application and all its threads may be waiting for those responses, as in a parallel stream. There
+ * is one thread per call in flight, and idle threads time out. Thread-safe.
  */
 final class ClientThreads {
 
-    /** Longer than between two renewals of a lease. */
+    /** Longer than the interval between lease renewals. */
     private static final int IDLE_SECONDS = 10;
 
     private final ExecutorService threads;
@@ -30,14 +30,17 @@ final class ClientThreads {
                 0, Integer.MAX_VALUE, IDLE_SECONDS, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
     }
 
-    /** It outlives the transaction whose call starts it, so it inherits nothing. */
+    /** The thread outlives the transaction whose call starts it, so it inherits no thread locals. */
     private static Thread thread(Runnable task) {
         Thread thread = new Thread(null, task, "concordat-client", 0, false);
         thread.setDaemon(true);
         return thread;
     }
 
-    /** Whoever cancels the result interrupts the call, unless it has ended. It fails if the system has no thread for it. */
+    /**
+     * Runs the call asynchronously. Canceling the result interrupts a call that is still running. The result fails if
+     * no thread can be created.
+     */
     <T> CompletableFuture<T> call(Callable<T> call) {
         try {
             return start(call);
@@ -63,7 +66,7 @@ final class ClientThreads {
         return result;
     }
 
-    /** For a short task that must not get lost: without a thread for it, that of the timer runs it. */
+    /** Schedules a short task that must not be lost. If no thread can be created, it runs on the timer thread. */
     void later(Runnable task, long nanos) {
         CompletableFuture.delayedExecutor(nanos, TimeUnit.NANOSECONDS, this::runAnyway)
                 .execute(task);

@@ -52,6 +52,8 @@ final class ClusterCheck {
     private record Pair(int first, int second) {}
 
     /**
+     * Creates a check that has not run yet.
+     *
      * @param reader requests {@code GET /v1/cluster} from the node with the given index, within a timeout
      * @param confirmation how long a conflict must last before it counts
      */
@@ -74,7 +76,7 @@ final class ClusterCheck {
         return Optional.ofNullable(refusal);
     }
 
-    /** Why no request may be sent, or null. Never blocks; starts a check in the background if one is due. */
+    /** Returns why no request may be sent, or null. Never blocks; starts a check in the background if one is due. */
     @Nullable
     String refusal() {
         if (nanos.getAsLong() - lastCheck >= INTERVAL.toNanos() && idle.compareAndSet(true, false)) {

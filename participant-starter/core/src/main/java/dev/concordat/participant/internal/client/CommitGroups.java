@@ -17,14 +17,15 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The commits that one node is asked for, together as {@link GroupPlan} says. What becomes of a group becomes of each commit
- * in it, as if each had been sent by itself at that moment: refused, lost, late or doubled. Thread-safe.
+ * Batches the commit requests to one node according to {@link GroupPlan}. Each commit shares the fate of its batch
+ * (rejected, lost, delayed or duplicated), as if it had been sent alone at that moment. Thread-safe.
  */
 final class CommitGroups {
 
     /**
-     * Requests on their way at once. Each is answered when its slowest commit is carried out, so as many as begin, one after the
-     * patience of another, within {@link AwaitHeader#LONGEST}: then a participant that hangs keeps no commit without it from being sent.
+     * The limit on concurrent requests. A batch gets its response when its slowest commit is complete, so the limit
+     * covers all requests that can start within {@link AwaitHeader#LONGEST}, one per {@link GroupPlan#PATIENCE}. A
+     * hanging participant then cannot block commits that do not involve it.
      */
     static final int MOST_UNDER_WAY = 10;
 
@@ -33,17 +34,17 @@ final class CommitGroups {
     private final Later later;
     private final AtomicBoolean looksAgain = new AtomicBoolean();
 
-    /** Read and changed with its own lock held. */
+    /** Guarded by its own monitor. */
     private final GroupPlan<Waiting> plan = new GroupPlan<>(MOST_UNDER_WAY);
 
-    /** How a group gets to the node. */
+    /** Sends a batch to the node. */
     interface Sender {
 
-        /** The future ends with a reply and nothing else; whoever cancels it gives up the request. */
+        /** Posts a batch. The future never completes exceptionally; canceling it abandons the request. */
         CompletableFuture<RequestResult> post(String path, String body, Duration timeout);
     }
 
-    /** How a commit gets there by itself. */
+    /** The request that sends a commit without batching. */
     record Alone(int length, Duration timeout, Supplier<CompletableFuture<RequestResult>> request) {}
 
     private record Waiting(GroupedCommit commit, Alone alone, CompletableFuture<RequestResult> reply)
@@ -60,7 +61,7 @@ final class CommitGroups {
         }
     }
 
-    /** Runs a task after some nanoseconds, on a thread of its own choice. */
+    /** Runs a task after a delay in nanoseconds, on any thread. */
     interface Later {
 
         void run(Runnable task, long delay);
@@ -72,7 +73,10 @@ final class CommitGroups {
         this.later = later;
     }
 
-    /** The future ends with a reply and nothing else; whoever cancels it takes the commit out if it is not on its way yet. */
+    /**
+     * Queues a commit. The future never completes exceptionally; canceling it removes the commit if it has not been
+     * sent yet.
+     */
     CompletableFuture<RequestResult> ask(GroupedCommit commit, Alone alone) {
         Waiting asked = new Waiting(commit, alone, new CompletableFuture<>());
         synchronized (plan) {
@@ -89,7 +93,7 @@ final class CommitGroups {
         lookAgain();
     }
 
-    /** One look is enough for all who wait. */
+    /** Schedules the next attempt to send. One timer serves all waiting commits. */
     private void lookAgain() {
         long delay;
         synchronized (plan) {
@@ -137,7 +141,7 @@ final class CommitGroups {
                     .orElseThrow();
             return groups.post("/v1/commits", WireJson.MAPPER.writeValueAsString(new CommitsRequest(commits)), longest);
         } catch (RuntimeException e) {
-            // Others may be in the group, or wait for its end, and this thread may be nobody's.
+            // Do not throw: other commits may be in this batch or waiting for it, and this may be a background thread.
             return CompletableFuture.completedFuture(new RequestResult.NotDelivered("not sent: " + e));
         }
     }

@@ -7,8 +7,8 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections to the coordinators, with the certificate of the moment: once it has changed, requests go by new
- * connections, while those under way end as they began. Thread-safe.
+ * Supplies the HTTP client for the coordinators, with the current SSL context. After a certificate change, new requests
+ * use new connections, while requests in flight finish on the old ones. Thread-safe.
  */
 final class Connections {
 

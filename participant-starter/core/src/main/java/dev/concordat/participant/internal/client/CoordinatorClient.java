@@ -33,7 +33,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The requests of contract.md 2 that participants and initiators send. Thread-safe. */
+/**
+ * The client of the coordinators' REST API (docs/contract.md, section 2) for participants and initiators. Thread-safe.
+ */
 public final class CoordinatorClient {
 
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorClient.class);
@@ -45,39 +47,43 @@ public final class CoordinatorClient {
     private final ObservedDecisions observed;
     private final JsonMapper json = WireJson.MAPPER;
 
-    /** One that nobody observes. */
+    /** Creates a client that records no observations. */
     public CoordinatorClient(CoordinatorSettings settings) {
         this(settings, ObservationRegistry.NOOP);
     }
 
-    /** With a connection pool of its own. */
+    /** Creates a client with its own connection pool. */
     public CoordinatorClient(CoordinatorSettings settings, ObservationRegistry observations) {
         this.transport = new CoordinatorTransport(settings);
         this.observed = new ObservedDecisions(observations);
     }
 
     /**
-     * Checks that the coordinators are one cluster, now and from then on. While they are not, this client sends nothing
-     * else to them. Call it once, before the first request.
+     * Checks that the coordinators are one cluster, now and periodically afterwards. While they are not, this client
+     * sends them no other requests. Call it once, before the first request.
      *
-     * @return why they are not one cluster; empty if they are, or if too few respond to tell
+     * @return why they are not one cluster; empty if they are, or if too few respond for a comparison
      */
     public Optional<String> checkCluster() {
         return transport.cluster().start();
     }
 
     /**
-     * Asks for the decision to commit, with the carried list.
+     * Requests the decision to commit, and sends the branch list with it.
      *
-     * @param budget for the decision of a coordinator that has taken the request, or may have
-     * @param timeLeft until the transaction's deadline: it ends as soon as no coordinator can take the request in time
+     * @param budget how long to wait for the decision once a coordinator has, or may have, accepted the request
+     * @param timeLeft the time until the transaction's deadline; the call ends as soon as no coordinator can accept the
+     *     request within it
      */
     public CommitReply commit(
             TransactionId transaction, List<BranchRequest> branches, Duration budget, Duration timeLeft) {
         return commit(transaction, branches, budget, timeLeft, true);
     }
 
-    /** The same; without {@code await} the coordinator responds at the decision, for a caller that commits all branches itself. */
+    /**
+     * Requests the decision to commit. If {@code await} is false, the coordinator responds as soon as it has decided,
+     * which suits a caller that commits all branches itself.
+     */
     public CommitReply commit(
             TransactionId transaction,
             List<BranchRequest> branches,
@@ -114,10 +120,12 @@ public final class CoordinatorClient {
     }
 
     /**
-     * Waits until every branch of a committed transaction has been told, or the time is over, whatever the coordinators answer until
-     * then: the caller would write over what it cannot see. It says nothing of the outcome, which is decided.
+     * Waits until all branches of a committed transaction have committed, or until the limit. Error responses do not
+     * end the wait, because the caller could then overwrite data that it cannot see yet. The result has no bearing on
+     * the outcome, which is already decided.
      *
-     * @return the participants that have not confirmed the commit; all that wrote, if no coordinator reported the branches in time
+     * @return the participants that have not confirmed the commit; all that wrote, if no coordinator reported the
+     *     branches in time
      */
     public List<String> awaitCompletion(TransactionId transaction, List<BranchRequest> branches, Duration limit) {
         List<String> unconfirmed = branches.stream()
@@ -160,13 +168,13 @@ public final class CoordinatorClient {
         return open.isEmpty() ? before : open;
     }
 
-    /** Until the next question: nodes may refuse it, or be set to wait for nobody. */
+    /** Pauses before the next request, because nodes may reject it or be configured not to wait for branches. */
     private static void pause(RequestResult reply, long end) throws InterruptedException {
         Duration away = reply instanceof RequestResult.NotDelivered refused ? refused.away() : Duration.ZERO;
         TimeUnit.NANOSECONDS.sleep(Math.min(Math.max(away.toNanos(), PAUSE.toNanos()), end - System.nanoTime()));
     }
 
-    /** Coordinators of builds before {@code prepare=on-request} refuse the field that names an instance. */
+    /** Coordinator versions that predate {@code prepare=on-request} reject the {@code instance} field. */
     private static boolean isRefusedAsUnknown(RequestResult reply, List<BranchRequest> branches) {
         return reply instanceof RequestResult.Answered answered
                 && answered.status() == BAD_REQUEST
@@ -174,7 +182,7 @@ public final class CoordinatorClient {
                 && branches.stream().anyMatch(branch -> branch.instance() != null);
     }
 
-    /** Asks for the decision to abort. */
+    /** Requests the decision to abort. */
     public CommitReply abort(TransactionId transaction, String reason, List<BranchRequest> branches, Duration budget) {
         return observed.observe("abort", headers -> abort(transaction, reason, branches, headers, budget));
     }
@@ -224,8 +232,8 @@ public final class CoordinatorClient {
     }
 
     /**
-     * Asks about prepared branches, of older coordinators without the name of the participant; empty if no coordinator
-     * gave a usable answer.
+     * Queries the outcomes of prepared branches, omitting the participant name for older coordinators. Returns empty if
+     * no coordinator gave a usable response.
      */
     public Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, Duration budget) {
         String body = json.writeValueAsString(new OutcomesRequest(inquiries));
@@ -245,7 +253,7 @@ public final class CoordinatorClient {
     /**
      * Registers an instance or renews its lease.
      *
-     * @param cluster that the participant takes decisions from
+     * @param cluster the id of the cluster whose decisions this participant accepts
      */
     public LeaseReply renew(
             String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
@@ -258,7 +266,7 @@ public final class CoordinatorClient {
             return refusal(decision(answered));
         }
         JsonNode body = tree(answered.body());
-        // Any node answers; the leader does so without asking another one first.
+        // Prefer the leader: any node can serve a request, but the leader does not have to forward it.
         transport.lead(body.path("leader").asString(""));
         String foreign = foreign(cluster, body.path("cluster").asString(cluster));
         Duration closedFor = duration(body.path("closedFor").asString(""));
@@ -291,7 +299,9 @@ public final class CoordinatorClient {
         return new PollClient(transport);
     }
 
-    /** An older coordinator does not say where it belongs to. */
+    /**
+     * Returns the problem if the cluster ids differ, or else null. An older coordinator does not report its cluster.
+     */
     private static @Nullable String foreign(String own, String theirs) {
         return own.equals(theirs)
                 ? null
@@ -308,12 +318,14 @@ public final class CoordinatorClient {
         }
     }
 
-    /** The instances of a participant that are up, and where; empty if no coordinator answers. */
+    /** Returns the URLs of a participant's running instances by name; empty if no coordinator responds. */
     public Map<String, String> instances(ParticipantName participant, Duration budget) {
         return listed(participant, budget).map(CoordinatorClient::instances).orElseGet(Map::of);
     }
 
-    /** Returns what is outstanding for a participant; empty if no coordinator responds, or none knows it. */
+    /**
+     * Returns the outstanding work of a participant; empty if no coordinator responds, or none knows the participant.
+     */
     public Optional<Backlog> backlog(ParticipantName participant, Duration budget) {
         return listed(participant, budget)
                 .map(one ->
@@ -343,7 +355,7 @@ public final class CoordinatorClient {
         return found;
     }
 
-    /** Takes an instance out; one attempt at most per node, as the lease ends by itself. */
+    /** Deregisters an instance. Makes at most one attempt per node, because the lease expires anyway. */
     public void leave(ParticipantName participant, String instance, Duration budget) {
         transport.send("DELETE", path(participant, instance), null, budget);
     }

@@ -3,9 +3,12 @@ package dev.concordat.participant.internal.client;
 import io.micrometer.common.docs.KeyName;
 import io.micrometer.observation.docs.ObservationDocumentation;
 
-/** What this service lets its {@code ObservationRegistry} see of its calls to coordinators. {@code docs/metrics.md} is made of it. */
+/**
+ * The Micrometer observations that this service records for its exchanges with the coordinators. {@code
+ * docs/metrics.md} is generated from them.
+ */
 public enum CoordinatorObservation implements ObservationDocumentation {
-    /** Asking for a decision. */
+    /** Requesting a decision. */
     DECISION("Requesting a decision from the coordinators, including"
             + " retries; with tracing, the coordinators join the trace") {
         @Override
@@ -52,7 +55,7 @@ public enum CoordinatorObservation implements ObservationDocumentation {
         return description;
     }
 
-    /** What an {@link #ORDER} is divided by. */
+    /** The low-cardinality keys of {@link #ORDER}. */
     public enum OrderKey implements KeyName {
         /** {@code prepare}, {@code commit} or {@code abort}. */
         ACTION;
@@ -63,9 +66,9 @@ public enum CoordinatorObservation implements ObservationDocumentation {
         }
     }
 
-    /** What a {@link #DECISION} is divided by. */
+    /** The low-cardinality keys of {@link #DECISION}. */
     public enum Key implements KeyName {
-        /** What is asked for: {@code commit} or {@code abort}. */
+        /** The requested decision: {@code commit} or {@code abort}. */
         ASKED("asked"),
         /** {@code committed}, {@code aborted}, {@code nothing-decided} or {@code unknown}. */
         ANSWER("answer");

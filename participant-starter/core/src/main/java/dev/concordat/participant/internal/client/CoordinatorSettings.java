@@ -9,15 +9,16 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How to reach the coordinators.
+ * The connection settings for the coordinators.
  *
- * @param urls base addresses of the nodes; any of them answers everything
- * @param token of this service, asked for before each request; absent: none is sent
- * @param connectTimeout of one attempt
- * @param requestTimeout of one attempt, from request to answer
- * @param hedgeAfter how long a node may keep silent before the next is asked as well
- * @param tls of https addresses, asked before each request; absent: Java's own trust, and no certificate is shown
- * @param awaitsCompletion whether a commit waits for its branches, too, if that is soon
+ * @param urls the base URLs of the nodes; every node serves every request
+ * @param token supplies this service's token for each request; null to send none
+ * @param connectTimeout the connect timeout of one attempt
+ * @param requestTimeout the timeout of one attempt, from request to response
+ * @param hedgeAfter how long to wait for a node's response before also sending the request to the next node
+ * @param tls supplies the SSL context for each https request; null for the JVM's default trust and no client
+ *     certificate
+ * @param awaitsCompletion whether a commit request also waits briefly for its branches to commit
  */
 public record CoordinatorSettings(
         List<URI> urls,
@@ -34,7 +35,7 @@ public record CoordinatorSettings(
         }
     }
 
-    /** With one token for ever, without certificates, and for decisions only. */
+    /** Creates settings with a fixed token and no SSL context, whose commits wait only for the decision. */
     public CoordinatorSettings(
             List<URI> urls,
             @Nullable String token,
@@ -44,7 +45,7 @@ public record CoordinatorSettings(
         this(urls, token == null ? null : () -> token, connectTimeout, requestTimeout, hedgeAfter, null, false);
     }
 
-    /** As far as a request plan is concerned. */
+    /** Returns the settings that a request plan needs. */
     RequestTimeouts patience() {
         return new RequestTimeouts(urls.size(), requestTimeout, hedgeAfter);
     }

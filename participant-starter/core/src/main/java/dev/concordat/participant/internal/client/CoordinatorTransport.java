@@ -29,18 +29,18 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one request to whichever node answers: stays with the last good one, goes on to the next with the same body when
- * an answer is lost, asks the next beside it when one is slow, pauses after each round, and ends with its budget. Every
- * request of the contract is idempotent. Thread-safe.
+ * Sends requests to the coordinators with failover. A request starts at the last node that worked, moves to the next
+ * with the same body if a response is lost, and is hedged to the next if a node is slow. It pauses after each round
+ * over the nodes, and ends when its budget is used up. Every request of the contract is idempotent. Thread-safe.
  */
 final class CoordinatorTransport {
 
-    /** Coordinators take a starter that does not give its name for one that knows problems by their old types only. */
+    /** Without this user agent, coordinators assume an older starter that knows only the old problem types. */
     private static final String AGENT = "concordat-starter";
 
     private static final Map<String, String> AWAITING = Map.of(AwaitHeader.NAME, AwaitHeader.COMPLETION);
 
-    /** For a decision, and for the wait after it. */
+    /** The time needed for a decision and the subsequent wait for the branches. */
     private static final Duration ENOUGH = AwaitHeader.LONGEST.multipliedBy(2);
 
     private final CoordinatorSettings settings;
@@ -77,7 +77,7 @@ final class CoordinatorTransport {
         return cluster;
     }
 
-    /** Begins with that node from now on, if it is one of those that were named. */
+    /** Prefers the node with this URL from now on, if it is one of the configured nodes. */
     void lead(String url) {
         boolean news = leaderHint.isNews(url);
         for (int node = 0; news && node < settings.urls().size(); node++) {
@@ -90,7 +90,7 @@ final class CoordinatorTransport {
         }
     }
 
-    /** Sets what runs when the coordinators name a new leader, or requests move to another node. */
+    /** Sets the listener that runs when the coordinators report a new leader, or requests move to another node. */
     void onPreferred(Runnable listener) {
         onPreferred = listener;
     }
@@ -126,18 +126,18 @@ final class CoordinatorTransport {
         return send((node, timeout) -> attempt(request(method, path, body, node, timeout)), Budget.of(budget));
     }
 
-    /** Posts with headers beside those that every request has. */
+    /** Posts a request with additional headers. */
     RequestResult post(String path, String body, Map<String, String> headers, Budget budget) {
         return send((node, timeout) -> attempt(with(headers, request("POST", path, body, node, timeout))), budget);
     }
 
-    /** Posts a commit for which participants are asked for their votes first. */
+    /** Posts a commit that needs a voting round first. */
     RequestResult commit(String path, String body, Map<String, String> headers, Budget budget) {
         return send((node, timeout) -> attempt(commit(path, body, headers, node, timeout)), budget);
     }
 
     /**
-     * Posts a commit that has all its votes, alone or together with others.
+     * Posts a commit that has all its votes, alone or in a batch.
      *
      * @param await false if the caller commits all branches itself and needs only the decision
      */
@@ -158,10 +158,10 @@ final class CoordinatorTransport {
     }
 
     /**
-     * Posts a commit that is decided, once, and waits for the answer, whatever that is. Who is asked to wait for others is silent in
-     * order, so no other node is asked beside it.
+     * Posts an already decided commit once, and returns any response. The request is not hedged, because a node that
+     * waits for branches is expected to be slow.
      *
-     * @param turn 0 for the node that comes first, 1 for the next
+     * @param turn 0 for the preferred node, 1 for the next
      * @throws InterruptedException if the thread was interrupted
      */
     RequestResult awaitBranches(int turn, String path, String body, Duration limit) throws InterruptedException {
@@ -176,7 +176,7 @@ final class CoordinatorTransport {
         }
     }
 
-    /** Asks to wait for the branches, unless the decision might come too late then. */
+    /** Builds a commit request that also waits for the branches, unless the response might then exceed the timeout. */
     private HttpRequest commit(String path, String body, Map<String, String> headers, int node, Duration timeout) {
         HttpRequest request = with(headers, request("POST", path, body, node, timeout));
         return settings.awaitsCompletion() && timeout.compareTo(ENOUGH) > 0 ? with(AWAITING, request) : request;
@@ -191,7 +191,7 @@ final class CoordinatorTransport {
         return more.build();
     }
 
-    /** Posts what nodes of an older build refuse, and to those what they understand. */
+    /** Posts {@code body}, or {@code bodyForOlder} to nodes of an older version that reject it. */
     RequestResult sendEither(String path, String body, String bodyForOlder, Duration budget) {
         return send(
                 (node, timeout) -> {
@@ -258,14 +258,14 @@ final class CoordinatorTransport {
 
     private CompletableFuture<RequestResult> exchange(HttpRequest request) {
         HttpClient client = connections.client();
-        // What sendAsync returns ends in the common pool, whichever executor the client has.
+        // The future of sendAsync completes in the common pool, regardless of the client's executor.
         CompletableFuture<HttpResponse<String>> call =
                 threads.call(() -> client.send(request, headers -> new BoundedBody()));
         CompletableFuture<RequestResult> reply = call.handle(
                 (response, failure) -> failure == null ? read(request, response) : lost(request, unwrapped(failure)));
-        // An answer that cannot even be read, for whatever reason, is none.
+        // A response that cannot be read, for any reason, counts as lost.
         reply = reply.exceptionally(failure -> lost(request, unwrapped(failure)));
-        // Whoever gives up the reply gives up the call.
+        // Canceling the reply cancels the HTTP call.
         var unused = reply.whenComplete((answer, failure) -> call.cancel(true));
         return reply;
     }
@@ -280,7 +280,7 @@ final class CoordinatorTransport {
                 retryAfter(response));
     }
 
-    /** Coordinators name seconds, not more than ten; what else may stand there does not count. */
+    /** Coordinators send a number of seconds, at most ten. Other formats of the header are ignored. */
     private static Duration retryAfter(HttpResponse<String> response) {
         return response.headers()
                 .firstValue("Retry-After")
@@ -291,7 +291,7 @@ final class CoordinatorTransport {
 
     private static RequestResult lost(HttpRequest request, Throwable failure) {
         if (failure instanceof SSLHandshakeException) {
-            // Whoever does not finish the handshake has read nothing of the request.
+            // A server that did not complete the handshake has not read the request.
             return new RequestResult.NotDelivered("no TLS connection to " + request.uri() + ": "
                     + TlsFailure.reason(failure, "concordat.coordinator.ssl-bundle"));
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One request on its way to an answer: carries out a {@link RequestPlan}. For one thread. */
+/** Runs one request to the coordinators by executing the steps of a {@link RequestPlan}. Not thread-safe. */
 final class Exchange {
 
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);

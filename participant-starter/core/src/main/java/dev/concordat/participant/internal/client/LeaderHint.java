@@ -4,8 +4,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Which leader the coordinators name, and whether to begin with it. One that they can reach and we cannot would cost a wait
- * each time, so the same one is tried again after a minute only. Thread-safe.
+ * Decides whether requests should switch to the leader that the coordinators report. A leader that they can reach but
+ * this service cannot would delay every request, so the same leader is retried only after a minute. Thread-safe.
  */
 final class LeaderHint {
 
@@ -19,7 +19,7 @@ final class LeaderHint {
         this.nanos = nanos;
     }
 
-    /** Whether whoever is named should be asked first from now on. */
+    /** Returns whether the reported leader should be tried first from now on. */
     synchronized boolean isNews(String named) {
         long now = nanos.getAsLong();
         if (named.isEmpty() || (named.equals(leader) && now - since < AGAIN)) {

@@ -6,12 +6,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of registering an instance.
  *
- * @param problem why the coordinators cannot deliver to it; null if they can
- * @param closedFor for how long they decide nothing new, because they were restored from a backup; zero if they do
+ * @param problem why the coordinators cannot deliver to the instance; null if they can
+ * @param closedFor how long they make no new decisions because they were restored from a backup; normally zero
  */
 public record LeaseReply(@Nullable String problem, Duration closedFor, Kind kind) {
 
-    /** What the coordinators did with the request. */
+    /** How the coordinators handled the request. */
     public enum Kind {
         /** Registered; the instance polls for its orders. */
         POLLING,

@@ -8,12 +8,12 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What one coordinator reports of its cluster at {@code GET /v1/cluster}, and the rules by which two reports cannot come from
- * one cluster. The cluster id is of no use for this: nodes that each became a cluster of one all have the default id.
+ * One coordinator's response to {@code GET /v1/cluster}, with the rules that detect two responses from different
+ * clusters. The cluster id is of no use for this: nodes that each formed a single-node cluster all have the default id.
  *
  * @param members the URL of each member by its name; empty for a member that has not announced one
  * @param standby whether this node has no vote
- * @param lastIndex of this node's log or snapshot
+ * @param lastIndex the last index of this node's log or snapshot
  */
 record NodeView(
         String node,
@@ -24,7 +24,10 @@ record NodeView(
         long lastIndex,
         long commitIndex) {
 
-    /** Empty for a node that has no leader, is joining or was removed: its report says nothing about the cluster. */
+    /**
+     * Returns empty for a node that has no leader, is joining or was removed, because its response does not describe
+     * the cluster.
+     */
     static Optional<NodeView> of(JsonNode body) {
         String node = body.path("node").asString("");
         String leader = body.path("leader").asString("");
@@ -49,8 +52,9 @@ record NodeView(
     }
 
     /**
-     * Why this view and one that was read after it are of different clusters; empty if they can be of one. During an
-     * election or a membership change one cluster can show a conflict for a moment, so callers must confirm it.
+     * Returns why this view and one that was read after it belong to different clusters; empty if they can belong to
+     * the same. During an election or a membership change one cluster can show a conflict briefly, so callers must
+     * confirm it.
      */
     Optional<String> conflictWith(NodeView later) {
         if (standby || later.standby) {
@@ -78,7 +82,7 @@ record NodeView(
         return leads() && !members.containsKey(other.leader);
     }
 
-    /** Then different URLs can be those of a follower that is still catching up. */
+    /** With a shared leader, different URLs may come from a follower that is still catching up. */
     private boolean sharesLeaderWith(NodeView other) {
         return !node.equals(other.node) && term == other.term && leader.equals(other.leader);
     }

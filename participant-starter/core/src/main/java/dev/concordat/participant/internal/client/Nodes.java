@@ -4,12 +4,18 @@ import dev.concordat.participant.internal.request.RequestResult;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** The coordinators as one request sees them; nodes are counted from 0. */
+/** Gives one request access to the coordinator nodes, which are numbered from 0. */
 interface Nodes {
 
-    /** Sends the request to the node; the future ends with a reply and nothing else, soon after the timeout at latest. */
+    /**
+     * Sends the request to the node. The future never completes exceptionally, and completes soon after the timeout at
+     * the latest.
+     */
     CompletableFuture<RequestResult> ask(int node, Duration timeout);
 
-    /** The next requests should begin at {@code to} instead of {@code from}; without effect if others said so before. */
+    /**
+     * Makes later requests start at {@code to} instead of {@code from}. Has no effect if another request has already
+     * changed the preferred node.
+     */
     void prefer(int from, int to);
 }

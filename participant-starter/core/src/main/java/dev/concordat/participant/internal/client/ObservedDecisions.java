@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets calls for a decision be seen, and take the trace along that they are part of. Costs nothing where nobody looks. */
+/**
+ * Records decision requests as Micrometer observations and propagates their trace context. Adds no overhead with a
+ * no-op registry.
+ */
 final class ObservedDecisions {
 
     private static final Logger LOG = LoggerFactory.getLogger(ObservedDecisions.class);
@@ -27,7 +30,7 @@ final class ObservedDecisions {
         this.registry = registry;
     }
 
-    /** One question, asked once whatever becomes of those who look on. */
+    /** One request, which is sent exactly once even if an observation handler fails. */
     private static final class Question {
 
         private final Function<Map<String, String>, CommitReply> call;
@@ -46,7 +49,11 @@ final class ObservedDecisions {
         }
     }
 
-    /** @param call gets the headers to send */
+    /**
+     * Runs the call in an observation.
+     *
+     * @param call receives the headers to send
+     */
     CommitReply observe(String asked, Function<Map<String, String>, CommitReply> call) {
         if (registry.isNoop()) {
             return call.apply(Map.of());
@@ -59,7 +66,7 @@ final class ObservedDecisions {
             if (question.asked && reply == null) {
                 throw e;
             }
-            // A meter or a tracer has failed, and what was decided is decided.
+            // A meter or a tracer failed, which must not affect the result of the request.
             LOG.warn("Could not record the observation of a decision, request={}, problem={}", asked, e.toString());
             return reply == null ? question.ask(Map.of()) : reply;
         }
@@ -81,7 +88,10 @@ final class ObservedDecisions {
         });
     }
 
-    /** Baggage concerns the services, and may be what no header can hold. */
+    /**
+     * Sends only the W3C trace headers. Baggage is meant for the services, and may contain values that are illegal in a
+     * header.
+     */
     private static void send(@Nullable Map<String, String> headers, String name, String value) {
         if (headers != null && W3C.contains(name.toLowerCase(Locale.ROOT))) {
             headers.put(name, value);

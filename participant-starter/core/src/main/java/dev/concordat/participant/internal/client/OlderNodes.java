@@ -10,12 +10,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Nodes of an older build, which refuse a request for a field that they do not know. Each is remembered for a while and
- * not for ever, since nodes are upgraded one by one. Thread-safe.
+ * Remembers nodes of an older version, which reject requests with unknown fields. The entries expire, because nodes are
+ * upgraded one by one. Thread-safe.
  */
 final class OlderNodes {
 
-    /** The price of forgetting is one refused request. */
+    /** Each expiry costs one rejected request. */
     static final Duration MEMORY = Duration.ofMinutes(1);
 
     private static final int OK = 200;
@@ -35,7 +35,10 @@ final class OlderNodes {
         return end != null && end - nanos.getAsLong() > 0;
     }
 
-    /** The reply to a request, or, if the node refuses it as invalid, to one that an older build understands. */
+    /**
+     * Returns the reply to {@code first}. If the node rejects that request as invalid, returns the reply to one that an
+     * older version understands.
+     */
     CompletableFuture<RequestResult> ask(
             int node, CompletableFuture<RequestResult> first, Supplier<CompletableFuture<RequestResult>> plainly) {
         CompletableFuture<RequestResult> both = first.thenCompose(reply -> {
@@ -49,7 +52,7 @@ final class OlderNodes {
                 return second;
             });
         });
-        // Whoever gives up the reply gives up the call.
+        // Canceling the reply cancels the HTTP call.
         var unused = both.whenComplete((reply, failure) -> first.cancel(true));
         return both;
     }

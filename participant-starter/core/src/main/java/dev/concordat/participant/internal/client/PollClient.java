@@ -50,7 +50,8 @@ public final class PollClient {
      * @throws IOException if the poll failed; it may have arrived
      */
     public PollResponse poll(PollRequest request) throws IOException {
-        // Such a poll doubts the usual path, so it tries the other nodes in turn, and is followed if it finds an order.
+        // A probe suspects the usual path, so it tries the other nodes in turn. Later polls use its node if it finds an
+        // order.
         boolean probe = Boolean.TRUE.equals(request.idle());
         int turn = probe
                 ? Math.floorMod(skipped.get() + 1 + probes.getAndIncrement() % Math.max(1, nodes() - 1), nodes())

@@ -5,7 +5,7 @@ import java.util.Locale;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads of a refusal which problem it is (RFC 9457). Pure; safe for use by many threads. */
+/** Reads the problem type (RFC 9457) from an error response. Stateless and thread-safe. */
 final class ProblemBody {
 
     private static final String MEDIA_TYPE = "application/problem+json";
@@ -17,7 +17,7 @@ final class ProblemBody {
         return typeOf(response.headers().firstValue("Content-Type").orElse(""), response.body());
     }
 
-    /** The {@code type}; empty if it is no problem, has none, or cannot be read. */
+    /** Returns the {@code type}; empty if the body is not a problem document, has no type, or is malformed. */
     static String typeOf(String contentType, String body) {
         String mediaType = contentType.split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
         if (!mediaType.equals(MEDIA_TYPE)) {

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.client;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes wire records as coordinators read them: what is absent is left out. */
+/** The JSON mapper for wire records. It omits null fields, as the coordinators expect. */
 final class WireJson {
 
     static final JsonMapper MAPPER = JsonMapper.builder()

@@ -1,4 +1,4 @@
-/** Speaks to the coordinators over HTTP. Nothing else does. */
+/** The HTTP client for the coordinators. No other package sends requests to them. */
 @NullMarked
 package dev.concordat.participant.internal.client;
 

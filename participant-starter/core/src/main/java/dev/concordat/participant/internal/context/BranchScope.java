@@ -22,8 +22,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The global transaction that a thread works for, with the book of its branches, the work that it handed to other
- * threads, and its deadline by this machine's monotonic clock.
+ * The context of the global transaction that a thread works in. It holds the branch registry, the tasks that were
+ * propagated to other threads, and the deadline on this machine's monotonic clock.
  */
 public final class BranchScope {
 
@@ -47,12 +47,12 @@ public final class BranchScope {
     private final WeakReference<BranchScope> mark = new WeakReference<>(this);
     private volatile boolean hasRead;
 
-    /** A scope whose participants prepare as their calls return. */
+    /** Creates a scope whose participants prepare when their calls return. */
     public BranchScope(TransactionId transaction, BranchRegistry book, Duration timeLeft, LongSupplier nanos) {
         this(transaction, book, timeLeft, nanos, PrepareMode.ON_RETURN);
     }
 
-    /** A scope that has {@code timeLeft} from now on; {@code nanos} is a monotonic clock. */
+    /** Creates a scope that times out after {@code timeLeft}; {@code nanos} is a monotonic clock. */
     public BranchScope(
             TransactionId transaction,
             BranchRegistry book,
@@ -88,14 +88,14 @@ public final class BranchScope {
         return new BranchScope(UNDISCLOSED, book, timeLeft, nanos, PrepareMode.ON_RETURN, true);
     }
 
-    /** The scope of this thread. */
+    /** Returns the scope that is bound to the current thread, if any. */
     public static Optional<BranchScope> current() {
         return Optional.ofNullable(Binding.scopeOfThread());
     }
 
     /**
-     * The scope in which this thread was started without being bound to it, as long as that one is open: what the
-     * thread writes or calls would be done outside, unseen. Cheap.
+     * Returns the scope in which this unbound thread was started, as long as that scope is open. The thread's writes
+     * and calls would silently run outside that transaction. This check is cheap.
      */
     public static Optional<BranchScope> strayedFrom() {
         if (Binding.scopeOfThread() != null) {
@@ -107,10 +107,10 @@ public final class BranchScope {
     }
 
     /**
-     * To be asked before a write, or a call to another service, of a thread that is in no scope.
+     * Rejects work on a stray thread. Call it before a thread without a scope writes or calls another service.
      *
-     * @throws StrayThreadException if it was started inside of one that is open, without its context; that transaction
-     *     is marked rollback-only, because its own thread may never see the exception
+     * @throws StrayThreadException if the thread was started in a scope that is still open, without its context; that
+     *     transaction is marked rollback-only, because its own thread may never see the exception
      */
     public static void refuseOnStrayThread() {
         strayedFrom().ifPresent(scope -> {
@@ -159,34 +159,37 @@ public final class BranchScope {
                 + " transaction aborts";
     }
 
-    /** The identifier of the transaction. */
+    /** Returns the transaction id. */
     public TransactionId transaction() {
         return transaction;
     }
 
-    /** The branches. */
+    /** Returns the registry of this scope's branches. */
     public BranchRegistry book() {
         return book;
     }
 
-    /** What is left until the deadline, never negative. */
+    /** Returns the time until the deadline, never negative. */
     public Duration timeLeft() {
         return Duration.ofNanos(Math.max(0, deadline - nanos.getAsLong()));
     }
 
-    /** When participants are asked to prepare. */
+    /** Returns when participants prepare. */
     public PrepareMode prepare() {
         return prepare;
     }
 
-    /** From now on this scope is present there, until {@link #endStays}. */
+    /** Records that this scope is enlisted in a held local transaction, until {@link #endStays}. */
     public void stays(HeldEnlistment stay) {
         synchronized (stays) {
             stays.addLast(stay);
         }
     }
 
-    /** Ends all presences, and has prepared what this process holds open: for the one who began the transaction. */
+    /**
+     * Ends all enlistments in held local transactions, prepares those transactions and returns their votes. For use by
+     * the initiator.
+     */
     public List<HeldEnlistment.Voted> voteStays() {
         List<HeldEnlistment.Voted> votes = new ArrayList<>();
         while (true) {
@@ -201,7 +204,7 @@ public final class BranchScope {
         }
     }
 
-    /** Ends all presences, the last one first. */
+    /** Ends all enlistments in held local transactions, in reverse order. */
     public void endStays(HeldEnlistment.End how) {
         while (true) {
             HeldEnlistment last;
@@ -215,12 +218,12 @@ public final class BranchScope {
         }
     }
 
-    /** Binds this scope to the thread until the result is closed, which brings the former one back. */
+    /** Binds this scope to the current thread. Closing the result restores the previous binding. */
     public Binding bind() {
         return Binding.push(this, mark, null);
     }
 
-    /** Leaves the thread without a scope until the result is closed. */
+    /** Unbinds the current thread from any scope until the result is closed. */
     public static Binding bindNone() {
         return Binding.push(null, null, null);
     }
@@ -233,15 +236,15 @@ public final class BranchScope {
         return tasks;
     }
 
-    /** Whether work of this scope was ever handed to another thread, with its context. */
+    /** Returns whether this scope was ever propagated to a task on another thread. */
     public boolean hasHandedOver() {
         return tasks.wereThere();
     }
 
     /**
-     * Waits for the work that this scope has handed to other threads, as long as its time lasts; from now on nothing
-     * more can be handed over. What has not ended then could still write, so the transaction can only abort. To be
-     * called, with this thread unbound, before the book is sealed.
+     * Waits until the deadline for the tasks that this scope was propagated to, and accepts no further tasks. An
+     * unfinished task could still write, so it makes the transaction rollback-only. Call this with the thread unbound,
+     * before the branch registry is sealed.
      */
     public void awaitTasks() {
         List<ContextSnapshot> unfinished = tasks.await(() -> deadline - nanos.getAsLong());
@@ -259,30 +262,33 @@ public final class BranchScope {
         }
     }
 
-    /** A remark that helps to understand a failure of this transaction; the last one stays. */
+    /** Records a hint that helps to explain a failure of this transaction. It replaces the previous hint. */
     public void hint(String remark) {
         hint.set(remark);
     }
 
-    /** The last remark. */
+    /** Returns the most recent hint. */
     public Optional<String> hint() {
         return Optional.ofNullable(hint.get());
     }
 
     /**
-     * Makes the thread carry this scope, or none, for a library that sets and resets contexts in pairs by itself, as
-     * Micrometer's context propagation does. What the thread does in between counts as handed over.
+     * Binds the given scope, or none, for a library that sets and restores contexts in pairs, such as Micrometer's
+     * context propagation. The thread's work in between is tracked as a propagated task.
      */
     public static void adopt(@Nullable BranchScope scope) {
         Binding.adopt(scope);
     }
 
-    /** What a thread is bound to, as a stack. To be closed on the thread that made it. */
+    /** One entry in a thread's stack of bound scopes. Close it on the thread that created it. */
     public static final class Binding implements AutoCloseable {
 
         private static final ThreadLocal<@Nullable Binding> CURRENT = new ThreadLocal<>();
 
-        /** Goes over to threads that a bound one starts; weak, as threads of a pool live on. */
+        /**
+         * Inherited by the threads that a bound thread starts. The reference is weak because pool threads outlive the
+         * scope.
+         */
         private static final InheritableThreadLocal<@Nullable WeakReference<BranchScope>> STARTED_IN =
                 new InheritableThreadLocal<>();
 
@@ -327,8 +333,8 @@ public final class BranchScope {
         }
 
         /**
-         * Begins a task of an executor that hands over whatever it is given: where the thread was started no longer
-         * matters, as each task says for itself where it belongs.
+         * Binds the scope for a task of an executor that propagates the context of every task. The scope in which the
+         * thread was started is then irrelevant, because each task carries its own.
          */
         static Binding pushTask(BranchScope scope, ContextSnapshot handOver) {
             Binding former = CURRENT.get();

@@ -7,9 +7,9 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Finds the line of the application that led to where the thread is now: the innermost frame of a class of its own, or
- * else of one that belongs to no framework that is known. It looks no further than that line, and never at more than the
- * {@value #MOST} innermost frames; each class is judged once. Costs some microseconds. Thread-safe.
+ * Finds the application's call site on the current stack: the innermost frame of an application class, or else of a
+ * class outside the known frameworks. The search stops at the first application frame and covers at most the {@value
+ * #MOST} innermost frames. Each class is classified once, and a search takes a few microseconds. Thread-safe.
  */
 public final class CallSites {
 
@@ -42,17 +42,17 @@ public final class CallSites {
         }
     };
 
-    /** Whose a class is. */
+    /** The origin of a class. */
     private enum Kind {
-        /** The application's. */
+        /** A class of the application. */
         APPLICATION,
-        /** Of a library that is not known. */
+        /** A class of an unknown library. */
         OTHER,
-        /** Ours, a framework's, or made at run time. */
+        /** A class of the starter or of a known framework, or a generated class. */
         BETWEEN
     }
 
-    /** With the packages of the application; sub-packages count. */
+    /** Creates a finder for the given application packages and their subpackages. */
     public CallSites(List<String> applicationPackages) {
         this.isApplication = name -> applicationPackages.stream().anyMatch(own -> isIn(own, name));
     }
@@ -61,12 +61,12 @@ public final class CallSites {
         return name.startsWith(own + ".");
     }
 
-    /** As class and line; the thread's name where there is no such frame. */
+    /** Returns the call site with class and line, or the thread's name if there is no suitable frame. */
     public String find() {
         return stack.walk(this::first);
     }
 
-    /** The innermost frame comes first. */
+    /** Returns the call site among frames that are ordered innermost first. */
     String first(Stream<StackFrame> frames) {
         Iterator<StackFrame> looked = frames.limit(MOST).iterator();
         StackFrame other = null;
@@ -94,7 +94,7 @@ public final class CallSites {
         return FRAMEWORKS.stream().anyMatch(name::startsWith) ? Kind.BETWEEN : Kind.OTHER;
     }
 
-    /** What is made at run time has none. */
+    /** Generated code has no line numbers. */
     private static boolean hasLine(StackFrame frame) {
         return frame.getFileName() != null && frame.getLineNumber() > 0;
     }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for what the application does after an outcome, apart from those that carry outcomes out: a slow listener delays
- * other listeners and nothing else. Bounded; never waits. Thread-safe.
+ * The thread pool for the application's after-completion callbacks. It is separate from the phase-two threads, so that
+ * a slow listener delays only other listeners. It is bounded, and submitting never blocks. Thread-safe.
  */
 public final class CallbackThreads implements AutoCloseable {
 
@@ -21,11 +21,11 @@ public final class CallbackThreads implements AutoCloseable {
     private final Duration patience;
 
     /**
-     * Makes threads as they are needed.
+     * Creates a pool that starts threads on demand.
      *
-     * @param size most of them
-     * @param queue how many branches may wait for one
-     * @param patience how long closing waits for what is under way
+     * @param size the maximum number of threads
+     * @param queue how many branches may wait for a thread
+     * @param patience how long {@link #close} waits for unfinished callbacks
      */
     public CallbackThreads(int size, int queue, Duration patience) {
         AtomicInteger number = new AtomicInteger();
@@ -39,7 +39,7 @@ public final class CallbackThreads implements AutoCloseable {
         threads.allowCoreThreadTimeOut(true);
     }
 
-    /** False if there is no room: then it is not run at all. */
+    /** Returns false if the pool rejects the work, which then never runs. */
     boolean run(Runnable work) {
         try {
             threads.execute(work);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Work of a scope that goes to another thread. It counts from the moment at which it is handed over, begun or not, until
- * it has ended or is known never to begin; the decision waits for it. Thread-safe.
+ * The transaction context captured for one task on another thread. The task is tracked from its submission until it has
+ * finished or is known never to start, and the decision waits for it. Thread-safe.
  */
 public final class ContextSnapshot {
 
@@ -48,14 +48,14 @@ public final class ContextSnapshot {
         }
     }
 
-    /** Takes the scope of this thread, for work that another one will do; empty where there is none. */
+    /** Captures the current thread's scope for a task on another thread; empty if there is no scope. */
     public static Optional<ContextSnapshot> capture() {
         return BranchScope.current().map(scope -> new ContextSnapshot(scope, caller()));
     }
 
     /**
-     * Binds a scope to this thread for a task of which nobody would have said that it was refused, until the result is closed:
-     * it counts from now on only.
+     * Binds a scope to this thread until the result is closed, for a task whose rejection would not have been reported.
+     * The task is therefore tracked only from now on.
      */
     public static BranchScope.Binding beginTaskIn(BranchScope scope) {
         return ofLibrary(scope).beginTask();
@@ -74,7 +74,10 @@ public final class ContextSnapshot {
                 .orElse("unknown");
     }
 
-    /** Whether the work of this thread was handed over from inside of that local transaction, by whatever ways. */
+    /**
+     * Returns whether this thread's task was submitted, directly or indirectly, from inside the given local
+     * transaction.
+     */
     public static boolean comesFrom(LocalTransactions.Begun local) {
         for (ContextSnapshot each = BranchScope.Binding.handOverOfThread(); each != null; each = each.outer) {
             if (local.equals(each.within)) {
@@ -84,12 +87,12 @@ public final class ContextSnapshot {
         return false;
     }
 
-    /** Lets a cancellation before the begin be seen. */
+    /** Watches the task's future, to detect a cancellation before the task starts. */
     public void watch(Future<?> future) {
         result = future;
     }
 
-    /** The work will not be done: it was not accepted. */
+    /** Stops tracking a task that was rejected and will never run. */
     public void drop() {
         if (state.compareAndSet(State.HANDED_OVER, State.OVER)) {
             scope.tasks().remove(this);
@@ -97,15 +100,15 @@ public final class ContextSnapshot {
     }
 
     /**
-     * Binds the scope to this thread until the result is closed. Work that comes too late, or once more, finds the scope
-     * as it is: what has ended takes nothing in.
+     * Binds the scope to this thread until the result is closed. A late or repeated task gets the scope in its current
+     * state, so its work is rejected if the scope has ended.
      */
     public BranchScope.Binding begin() {
         ContextSnapshot counted = counted();
         return BranchScope.Binding.push(scope, scope.mark(), counted);
     }
 
-    /** As {@link #begin()}, for an executor that hands over all that it is given. */
+    /** Like {@link #begin()}, for an executor that propagates the context of every task. */
     public BranchScope.Binding beginTask() {
         ContextSnapshot counted = counted();
         return BranchScope.Binding.pushTask(scope, counted);
@@ -115,7 +118,7 @@ public final class ContextSnapshot {
         if (start()) {
             return this;
         }
-        // What is done by the repetition is not told to this one.
+        // The repeated run reports its work to a new snapshot, so assume that this one has done work.
         hasWorked();
         ContextSnapshot again = new ContextSnapshot(scope, from);
         again.start();
@@ -137,8 +140,8 @@ public final class ContextSnapshot {
     }
 
     /**
-     * A branch or a call begins here, or a connection is asked for: whatever comes of it, it is work of each task that led to this
-     * thread.
+     * Records that this thread begins a branch or a call, or requests a connection. Regardless of the result, this
+     * counts as transactional work of every task that led to this thread.
      */
     public static void worksOnThisThread() {
         for (ContextSnapshot each = BranchScope.Binding.handOverOfThread(); each != null; each = each.outer) {
@@ -154,8 +157,9 @@ public final class ContextSnapshot {
     }
 
     /**
-     * The work failed where nobody hears of it. If it had begun a branch or a call, something of it would be missing in the
-     * whole; otherwise it was none of the transaction's, such as a mail.
+     * Records a failure of the task that no caller will see. If the task had begun a branch or a call, the transaction
+     * would be incomplete and is marked rollback-only. Otherwise the task was unrelated to it, such as sending an
+     * email, and the failure is only logged.
      */
     public void failed(Throwable unheard) {
         if (!worked) {
@@ -188,7 +192,7 @@ public final class ContextSnapshot {
         return from + (runner == null ? " (not started)" : " (on thread '" + runner.getName() + "')");
     }
 
-    /** The work with the scope. */
+    /** Returns a task that runs the work in the captured scope. */
     public Runnable around(Runnable work) {
         return () -> {
             BranchScope.Binding binding = begin();
@@ -200,7 +204,7 @@ public final class ContextSnapshot {
         };
     }
 
-    /** The work with the scope. */
+    /** Returns a callable that runs the work in the captured scope. */
     public <T extends @Nullable Object> Callable<T> around(Callable<T> work) {
         return () -> {
             BranchScope.Binding binding = begin();

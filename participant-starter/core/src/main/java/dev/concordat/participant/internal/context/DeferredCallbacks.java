@@ -12,9 +12,9 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
- * Holds back what is to be done after a commit until the outcome of the branch is here, and then has it done on threads of
- * its own. Kept in memory of the instance that prepared: at most once, and not at all if that instance ends before, if there
- * is no room, or if the outcome comes too late. Thread-safe.
+ * Defers after-completion callbacks until the outcome of their branch arrives, and then runs them on a separate thread
+ * pool. They are kept in the memory of the instance that prepared the branch, and run at most once. They are lost if
+ * that instance stops first, if a capacity limit is reached, or if the outcome arrives too late. Thread-safe.
  */
 public final class DeferredCallbacks {
 
@@ -24,15 +24,15 @@ public final class DeferredCallbacks {
     private final CallbackThreads threads;
     private final ExpiringCache<BranchKey, List<TransactionSynchronization>> waiting;
 
-    /** With four threads of its own, and an hour to wait. */
+    /** Creates an instance with four threads that waits up to an hour for an outcome. */
     public DeferredCallbacks() {
         this(new CallbackThreads(4, 1_000, Duration.ofSeconds(5)), Duration.ofHours(1), System::nanoTime);
     }
 
     /**
-     * Runs them by {@code threads}.
+     * Creates an instance that runs the callbacks on {@code threads}.
      *
-     * @param kept how long the outcome of a branch is waited for, by {@code nanos}
+     * @param kept how long to wait for the outcome of a branch, measured with {@code nanos}
      */
     public DeferredCallbacks(CallbackThreads threads, Duration kept, LongSupplier nanos) {
         this.threads = threads;
@@ -40,8 +40,8 @@ public final class DeferredCallbacks {
     }
 
     /**
-     * Holds back, in the local transaction of this thread which is prepared, the callbacks that act on its outcome. The
-     * others clean up where they were registered, as that local transaction is over.
+     * Defers the callbacks that depend on the outcome of this thread's prepared local transaction. The other callbacks
+     * only clean up, and run as usual because the local transaction has ended.
      */
     public void defer(BranchKey key) {
         if (!TransactionSynchronizationManager.isSynchronizationActive()) {
@@ -76,7 +76,7 @@ public final class DeferredCallbacks {
         }
     }
 
-    /** Takes one out again; false if it is not waiting any more. */
+    /** Removes a deferred callback; returns false if it is no longer waiting. */
     private synchronized boolean release(BranchKey key, TransactionSynchronization callback) {
         Optional<List<TransactionSynchronization>> found = waiting.remove(key);
         if (found.isEmpty()) {
@@ -90,17 +90,20 @@ public final class DeferredCallbacks {
         return waited;
     }
 
-    /** Whether any may wait. Cheap. */
+    /** Returns whether any callbacks may be waiting. This check is cheap. */
     public boolean mayWait() {
         return waiting.size() > 0;
     }
 
-    /** Whether some wait for the outcome of this branch. */
+    /** Returns whether callbacks are waiting for the outcome of this branch. */
     public boolean waitFor(BranchKey key) {
         return waiting.get(key).isPresent();
     }
 
-    /** Has the callbacks of a branch run, once, on other threads; does not wait for them, nor for room. */
+    /**
+     * Submits the callbacks of a branch to the thread pool, once. Waits neither for the callbacks nor for space in the
+     * queue.
+     */
     public void fire(BranchKey key, boolean committed) {
         Optional<List<TransactionSynchronization>> callbacks;
         synchronized (this) {
@@ -124,7 +127,7 @@ public final class DeferredCallbacks {
         callbacks.forEach(callback -> guarded(key, () -> callback.afterCompletion(status)));
     }
 
-    /** Whatever one throws, the others come too. */
+    /** Catches any failure of a callback, so that the others still run. */
     private static void guarded(BranchKey key, Runnable callback) {
         try {
             callback.run();

@@ -10,8 +10,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is worth remembering and nothing depends on: at most so many things, each for so long since it was put. The oldest
- * is forgotten first. Thread-safe.
+ * A cache with a size limit and a time to live, for data that may be lost without harm. The oldest entry is evicted
+ * first. Thread-safe.
  */
 public final class ExpiringCache<K, V> {
 
@@ -23,14 +23,14 @@ public final class ExpiringCache<K, V> {
 
     private record Item<V>(V value, long since) {}
 
-    /** By a monotonic clock, such as {@link System#nanoTime}. */
+    /** Creates a cache; {@code nanos} is a monotonic clock, such as {@link System#nanoTime}. */
     public ExpiringCache(int most, Duration kept, LongSupplier nanos) {
         this.most = most;
         this.keptNanos = kept.toNanos();
         this.nanos = nanos;
     }
 
-    /** Remembers it from now on, in the place of what was remembered under the same name. */
+    /** Stores a value, replacing any entry with the same key and restarting its time to live. */
     public synchronized void put(K key, V value) {
         long now = nanos.getAsLong();
         items.remove(key);
@@ -41,7 +41,7 @@ public final class ExpiringCache<K, V> {
         items.put(key, new Item<>(value, now));
     }
 
-    /** True if it was not remembered before, and is now; one that is remembered stays as it is. */
+    /** Stores a value unless the key is present, and returns whether it did. An existing entry is left unchanged. */
     public synchronized boolean putIfNew(K key, V value) {
         if (get(key).isPresent()) {
             return false;
@@ -50,12 +50,12 @@ public final class ExpiringCache<K, V> {
         return true;
     }
 
-    /** What is remembered under this name. */
+    /** Returns the value of the key, unless it is absent or expired. */
     public synchronized Optional<V> get(K key) {
         return fresh(items.get(key));
     }
 
-    /** Takes it out. */
+    /** Removes the entry and returns its value, unless it is absent or expired. */
     public synchronized Optional<V> remove(K key) {
         return fresh(items.remove(key));
     }
@@ -68,7 +68,7 @@ public final class ExpiringCache<K, V> {
         return now - item.since() >= keptNanos;
     }
 
-    /** In the order in which they were put, so the old ones are in front. */
+    /** Entries are in insertion order, so the expired ones come first. */
     private void forgetOld(long now) {
         Iterator<Item<V>> oldest = items.values().iterator();
         while (oldest.hasNext() && isOld(oldest.next(), now)) {
@@ -84,7 +84,7 @@ public final class ExpiringCache<K, V> {
         forgotten++;
     }
 
-    /** How many were forgotten, for their age or for want of room, since this was asked last. */
+    /** Returns how many entries expired or were evicted since the previous call. */
     public synchronized long forgotten() {
         forgetOld(nanos.getAsLong());
         long since = forgotten;
@@ -92,7 +92,7 @@ public final class ExpiringCache<K, V> {
         return since;
     }
 
-    /** All that is remembered now, the oldest first. */
+    /** Returns all unexpired entries, oldest first. */
     public synchronized Map<K, V> all() {
         long now = nanos.getAsLong();
         Map<K, V> all = new LinkedHashMap<>();
@@ -104,13 +104,13 @@ public final class ExpiringCache<K, V> {
         return all;
     }
 
-    /** Whether one is remembered of which this is true. */
+    /** Returns whether the key of any unexpired entry matches the condition. */
     public synchronized boolean any(Predicate<K> condition) {
         forgetOld(nanos.getAsLong());
         return items.keySet().stream().anyMatch(condition);
     }
 
-    /** How many there are, the old ones too that nobody has looked at since. */
+    /** Returns the number of entries, including expired ones that have not been removed yet. */
     public synchronized int size() {
         return items.size();
     }

@@ -4,29 +4,37 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import org.jspecify.annotations.Nullable;
 
-/** A scope's presence in something that this process holds open beyond the local transactions of the scope. */
+/**
+ * A scope's enlistment in a local transaction that this process holds open beyond the scope's own local transactions.
+ */
 public interface HeldEnlistment {
 
-    /** How it ends. */
+    /** How an enlistment ends. */
     enum End {
-        /** What was done stays. */
+        /** The scope's work is kept. */
         KEPT,
-        /** What was done is undone, and what others did stays. */
+        /** The scope's work is rolled back, and that of other scopes is kept. */
         UNDONE,
-        /** The transaction can only abort: all of it is undone. */
+        /** The global transaction can only abort, so the whole held transaction is rolled back. */
         ABORTED
     }
 
     /**
-     * What is held open has voted.
+     * The vote of a held transaction.
      *
-     * @param detail why it is refused, if it is
+     * @param detail the reason, if the vote is a refusal
      */
     record Voted(BranchId branch, Vote vote, @Nullable String detail) {}
 
-    /** Ends it, keeping what was done, and has all of it prepared: nobody will come any more. */
+    /**
+     * Ends the enlistment, keeps its work and prepares the whole held transaction, because no further calls will join
+     * it.
+     */
     Voted vote();
 
-    /** Ends it; never throws for want of a connection, as what cannot be undone can then no longer commit. */
+    /**
+     * Ends the enlistment. Never throws because of a lost connection: work that cannot be rolled back then cannot
+     * commit either.
+     */
     void end(End how);
 }

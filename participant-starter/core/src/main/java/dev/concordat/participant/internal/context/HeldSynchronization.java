@@ -4,15 +4,19 @@ import java.util.function.BooleanSupplier;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * Stands for a callback that waits for the outcome in the local transaction where it was registered, so that it is still
- * told of what comes before the end there.
+ * Replaces a deferred callback in the local transaction where it was registered, and forwards the events that precede
+ * completion to it.
  */
 final class HeldSynchronization implements TransactionSynchronization {
 
     private final TransactionSynchronization held;
     private final BooleanSupplier release;
 
-    /** @param release false if the outcome has come already */
+    /**
+     * Wraps a deferred callback.
+     *
+     * @param release cancels the deferral; returns false if the outcome has already arrived
+     */
     HeldSynchronization(TransactionSynchronization held, BooleanSupplier release) {
         this.held = held;
         this.release = release;
@@ -58,7 +62,7 @@ final class HeldSynchronization implements TransactionSynchronization {
         held.beforeCompletion();
     }
 
-    /** What was registered in a local transaction that is rolled back has nothing to wait for. */
+    /** If the local transaction rolls back, the callback runs immediately, because there is no outcome to wait for. */
     @Override
     public void afterCompletion(int status) {
         if (status == STATUS_ROLLED_BACK && release.getAsBoolean()) {

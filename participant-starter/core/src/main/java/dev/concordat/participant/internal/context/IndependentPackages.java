@@ -57,7 +57,11 @@ public final class IndependentPackages {
         }
     };
 
-    /** @param additional packages, with their subpackages, or classes */
+    /**
+     * Creates an instance that recognizes the built-in libraries and the given code.
+     *
+     * @param additional packages, with their subpackages, or classes
+     */
     public IndependentPackages(Collection<String> additional) {
         this.packages = Stream.concat(LIBRARIES.stream(), additional.stream()).toList();
     }

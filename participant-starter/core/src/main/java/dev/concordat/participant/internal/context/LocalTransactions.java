@@ -10,8 +10,8 @@ import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
 
 /**
- * Which local transactions Spring has begun on this thread and not ended: the innermost one is at work, the others are
- * suspended. One listener for each transaction manager.
+ * Tracks the local transactions that Spring has begun on the current thread and not yet completed. The innermost one is
+ * active, and the others are suspended. Each transaction manager has its own listener.
  */
 public final class LocalTransactions implements TransactionExecutionListener {
 
@@ -22,16 +22,16 @@ public final class LocalTransactions implements TransactionExecutionListener {
     private final IndependentPackages independentPackages;
 
     /**
-     * For one transaction manager.
+     * Creates the listener for one transaction manager.
      *
-     * @param takesPart whether what it commits belongs to global transactions; asked at a rollback
-     * @param queues whether work may be asked for long before its statement is sent, as with JPA
+     * @param takesPart whether the manager's transactions participate in global transactions; evaluated at a rollback
+     * @param queues whether the manager may send statements long after the application requested the work, as JPA does
      */
     public LocalTransactions(BooleanSupplier takesPart, boolean queues) {
         this(takesPart, queues, IndependentPackages.DEFAULTS);
     }
 
-    /** The same, with the packages whose transactions are never branches. */
+    /** Creates the listener for one transaction manager, with the packages whose transactions are never branches. */
     public LocalTransactions(BooleanSupplier takesPart, boolean queues, IndependentPackages independentPackages) {
         this.independentPackages = independentPackages;
         this.takesPart = takesPart;
@@ -60,8 +60,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         /**
-         * A callback after the commit must begin a new one to write at all, and belongs to what was committed. What a call
-         * begins with belongs to its caller's transaction, however the method is declared; what tells of a rollback does not.
+         * Returns whether a {@code REQUIRES_NEW} transaction nevertheless belongs to the global transaction. An
+         * after-commit callback needs a new transaction to write at all, and belongs to the committed work. The first
+         * transaction of an incoming call belongs to the caller's transaction, however the method is declared. One that
+         * an after-rollback callback begins does not.
          */
         private boolean isPartOfWhatIsThere() {
             List<Begun> ended = stack().stream().filter(this::isAfter).toList();
@@ -70,7 +72,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
                     : ended.stream().anyMatch(each -> each.committing);
         }
 
-        /** By the time that its callbacks after the commit run, it is no longer in anybody's way. */
+        /** A transaction that is already running its completion callbacks does not count as suspended. */
         private boolean isSuspended(Begun outer) {
             return outer.manager == manager && outer.scope == scope && !outer.ending && !outer.execution.isCompleted();
         }
@@ -80,8 +82,10 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         /**
-         * Whether it was asked for as {@code REQUIRES_NEW} inside of the global transaction: it is known to be, or set another
-         * one aside as it began. A transaction that code of the {@link IndependentPackages} began is independent too.
+         * Returns whether this transaction commits independently of the global one. It does if it was requested as
+         * {@code REQUIRES_NEW} inside the global transaction, which is either reported by {@link RequiresNew} or
+         * inferred because it suspended another transaction. A transaction that code of the {@link IndependentPackages}
+         * began is independent too.
          */
         public boolean isIndependent() {
             return independent;
@@ -99,8 +103,9 @@ public final class LocalTransactions implements TransactionExecutionListener {
         }
 
         /**
-         * It may have come to no branch, as JPA sends its statements late, or none: its work is missing nevertheless. Where each
-         * statement is sent at once, nothing is missing without one, unless a call stands that was made inside.
+         * Records the rollback as missing work. JPA sends its statements late or not at all, so work can be missing
+         * although no branch was opened. If statements are sent immediately, work is missing only if a branch or a call
+         * was recorded during this transaction.
          */
         private void isRolledBack() {
             if (scope != null
@@ -117,13 +122,13 @@ public final class LocalTransactions implements TransactionExecutionListener {
         return begun == null ? new ArrayDeque<>() : begun;
     }
 
-    /** The one that this thread works in. */
+    /** Returns the current thread's active local transaction, if any. */
     public static Optional<Begun> innermost() {
         Deque<Begun> begun = BEGUN.get();
         if (begun == null) {
             return Optional.empty();
         }
-        // Whoever ends without telling (a manager that throws on its way) must not stay.
+        // Drop transactions that completed without an event, which happens if their manager throws.
         while (!begun.isEmpty() && !begun.getLast().isActive()) {
             begun.removeLast();
         }
@@ -132,7 +137,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
     @Override
     public void beforeBegin(TransactionExecution transaction) {
-        // A savepoint is no transaction of its own.
+        // A savepoint is not a separate transaction.
         if (!transaction.isNewTransaction() || transaction.isNested()) {
             return;
         }
@@ -176,7 +181,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         remove(transaction).ifPresent(Begun::isRolledBack);
     }
 
-    /** Empty for a savepoint. */
+    /** Returns empty for a savepoint. */
     private static Optional<Begun> remove(TransactionExecution transaction) {
         Deque<Begun> begun = stack();
         Optional<Begun> ended = begun.stream()

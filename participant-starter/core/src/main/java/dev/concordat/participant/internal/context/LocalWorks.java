@@ -5,7 +5,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Tells, while the local transaction of this thread ends, which code it ran. */
+/**
+ * Identifies the application code that ran the current thread's local transaction, at the time when that transaction
+ * ends.
+ */
 public final class LocalWorks {
 
     private static final List<String> MACHINERY = List.of(
@@ -25,7 +28,7 @@ public final class LocalWorks {
 
     private LocalWorks() {}
 
-    /** The local transaction that is about to end on this thread. */
+    /** Describes the local transaction that is about to end on this thread. */
     public static LocalWork current() {
         boolean active = TransactionSynchronizationManager.isActualTransactionActive();
         String name = TransactionSynchronizationManager.getCurrentTransactionName();
@@ -35,14 +38,18 @@ public final class LocalWorks {
                         || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()));
     }
 
-    /** A method of a library, such as the {@code save} of every repository, says nothing without who called it. */
+    /**
+     * Adds the caller to the name of a library method, such as the {@code save} that all repositories share, which
+     * would otherwise be ambiguous.
+     */
     private static String named(String name) {
         return isMachinery(name) ? name + " at " + caller(true) : name;
     }
 
     /**
-     * Who asked for a transaction without a name. A template is asked at the same place in every attempt; who calls
-     * {@code commit} and {@code rollback} himself does so at different places of one method.
+     * Returns the code that began an unnamed transaction. The line number is included for a template, which is called
+     * at the same line in every attempt. Code that calls {@code commit} and {@code rollback} directly does so at
+     * different lines of one method.
      */
     private static String caller(boolean byTemplate) {
         return StackWalker.getInstance()
@@ -53,7 +60,7 @@ public final class LocalWorks {
                 .orElse("");
     }
 
-    /** Asked for each frame of every local transaction, so without a stream of its own. */
+    /** Avoids a stream, because it runs for each stack frame of every local transaction. */
     private static boolean isMachinery(String type) {
         for (String prefix : MACHINERY) {
             if (type.startsWith(prefix)) {
@@ -63,7 +70,9 @@ public final class LocalWorks {
         return false;
     }
 
-    /** Until the result is closed, what is rolled back on this thread may be missing in the global transaction. */
+    /**
+     * Allows the global transaction to commit without work that rolls back on this thread, until the result is closed.
+     */
     public static Tolerance tolerate() {
         Integer before = TOLERATED.get();
         TOLERATED.set(before == null ? 1 : before + 1);
@@ -76,7 +85,7 @@ public final class LocalWorks {
         };
     }
 
-    /** Ends a tolerance, on the thread where it began. */
+    /** Ends the tolerance when closed. Close it on the thread that created it. */
     @FunctionalInterface
     public interface Tolerance extends AutoCloseable {
         @Override

@@ -8,10 +8,10 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
-/** The work of one scope that is on its way to, or on, other threads. Thread-safe. */
+/** Tracks the tasks of one scope that are queued or running on other threads. Thread-safe. */
 final class OpenTasks {
 
-    /** A task that is cancelled before it begins tells nobody. */
+    /** The polling interval for tasks that are canceled before they start, which send no signal. */
     private static final long LOOK_FOR_CANCELLED = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -20,7 +20,7 @@ final class OpenTasks {
     private boolean closed;
     private boolean used;
 
-    /** Counts a task, unless the scope waits for none any more. */
+    /** Tracks a task, unless the scope has stopped waiting for tasks. */
     boolean add(ContextSnapshot task) {
         lock.lock();
         try {
@@ -31,7 +31,7 @@ final class OpenTasks {
         }
     }
 
-    /** Whether any task was ever handed over. */
+    /** Returns whether any task was ever submitted. */
     boolean wereThere() {
         lock.lock();
         try {
@@ -41,7 +41,7 @@ final class OpenTasks {
         }
     }
 
-    /** Something was done for one of them, and it is not known which. */
+    /** Marks all open tasks as having done transactional work, because it is unknown which of them did. */
     void anyHasWorked() {
         lock.lock();
         try {
@@ -63,10 +63,10 @@ final class OpenTasks {
     }
 
     /**
-     * Waits until nothing is open but what this very thread does, and takes in nothing from then on. An interrupt ends
-     * the waiting, and stays set.
+     * Waits until only the current thread's tasks are open, and accepts no tasks afterwards. An interrupt ends the
+     * wait, and the interrupt flag stays set.
      *
-     * @return what is open still
+     * @return the tasks that are still open
      */
     List<ContextSnapshot> await(LongSupplier nanosLeft) {
         lock.lock();

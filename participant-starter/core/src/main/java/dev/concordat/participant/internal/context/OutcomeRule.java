@@ -14,10 +14,10 @@ import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 
 /**
- * Which synchronizations act on the outcome, and so have to wait for it. Told by what they do, since nobody can list whose
- * they are: what is suspended and resumed belongs to a thread and its local transaction; of the rest, whoever has
- * something to do after the commit, or looks at the status when it is over, acts on the outcome. What does neither only
- * cleans up. Thread-safe.
+ * Decides which transaction synchronizations depend on the outcome and must be deferred until it is known. They are
+ * classified by the methods that they implement, because no list of classes could be complete. One that handles suspend
+ * or resume belongs to its thread and local transaction. Any other depends on the outcome if it implements {@code
+ * afterCommit} or reads the status in {@code afterCompletion}. The rest only clean up. Thread-safe.
  */
 final class OutcomeRule {
 
@@ -33,7 +33,7 @@ final class OutcomeRule {
 
     private OutcomeRule() {}
 
-    /** Whether it waits for the outcome; otherwise it belongs to the thread that registered it. */
+    /** Returns whether the callback must wait for the outcome. Otherwise it runs on the thread that registered it. */
     static boolean waits(TransactionSynchronization callback) {
         return WAITS.get(callback.getClass());
     }
@@ -57,7 +57,7 @@ final class OutcomeRule {
                         && readsStatus(declaring(type)));
     }
 
-    /** By its name alone, as each kind of resource has its own holder in the signature. */
+    /** Matches the method by name only, because each kind of resource has its own holder type in the signature. */
     private static boolean sendsAfterCommit(Class<?> type) {
         for (Class<?> owner = type;
                 owner != null && owner != ResourceHolderSynchronization.class;
@@ -95,7 +95,9 @@ final class OutcomeRule {
         }
     }
 
-    /** Whether the code of {@code afterCompletion} ever loads its parameter; taken for granted where it cannot be read. */
+    /**
+     * Returns whether the bytecode of {@code afterCompletion} loads its parameter; true if the bytecode cannot be read.
+     */
     private static boolean readsStatus(Class<?> owner) {
         String file = owner.getName().substring(owner.getName().lastIndexOf('.') + 1) + ".class";
         try (InputStream code = owner.getResourceAsStream(file)) {

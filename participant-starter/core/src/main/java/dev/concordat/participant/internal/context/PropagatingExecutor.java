@@ -8,17 +8,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Hands the scope of whoever submits a task to the thread that runs it. */
+/** An executor service that propagates the submitting thread's scope to the thread that runs the task. */
 public final class PropagatingExecutor extends AbstractExecutorService {
 
     private final ExecutorService target;
 
-    /** Over the executor that does the work. */
+    /** Wraps the executor that runs the tasks. */
     public PropagatingExecutor(ExecutorService target) {
         this.target = target;
     }
 
-    /** A task, and what is known of its way. */
+    /** A task with its captured context. */
     private record Task(ContextSnapshot handOver, Runnable work) implements Runnable {
         @Override
         public void run() {
@@ -26,7 +26,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
             try {
                 work.run();
             } catch (Throwable unheard) {
-                // What is submitted for a result keeps its failure for that.
+                // A task with a future does not get here, because the future stores its failure.
                 handOver.failed(unheard);
                 throw unheard;
             } finally {
@@ -36,8 +36,8 @@ public final class PropagatingExecutor extends AbstractExecutorService {
     }
 
     /**
-     * The task with the scope of this thread, to be run by an executor whose every task comes from here; the task itself
-     * where there is no scope.
+     * Wraps the task with the current thread's scope, for an executor whose tasks are all wrapped by this method.
+     * Returns the task unchanged if there is no scope.
      */
     public static Runnable task(Runnable work) {
         return ContextSnapshot.capture()
@@ -46,8 +46,8 @@ public final class PropagatingExecutor extends AbstractExecutorService {
     }
 
     /**
-     * The task for some other time than that of the scope of this thread: it stays outside, and as long as that scope is
-     * open, it is refused to write.
+     * Wraps a task that is scheduled for later. It runs outside the current thread's scope, and its writes are rejected
+     * while that scope is open.
      */
     public static Runnable later(Runnable work) {
         Optional<BranchScope> scope = BranchScope.current();
@@ -65,10 +65,10 @@ public final class PropagatingExecutor extends AbstractExecutorService {
         };
     }
 
-    /** Gives a task to an executor, with the scope of this thread. */
+    /** Submits a task to an executor with the current thread's scope. */
     public static void execute(Executor executor, Runnable work) {
         Runnable task = task(work);
-        // Out of the scope, so that a thread which the executor starts now is no stray of it.
+        // Unbind the scope, so that a thread that the executor starts now does not count as a stray thread.
         BranchScope.Binding outside = BranchScope.bindNone();
         try {
             executor.execute(task);

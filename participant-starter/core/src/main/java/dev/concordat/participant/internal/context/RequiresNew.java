@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.context;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether the local transaction that begins now was asked for as {@code REQUIRES_NEW}: Spring does not tell that to those who
- * listen to its transaction managers, so whoever knows says it here.
+ * Records on the thread that the local transaction about to begin is declared {@code REQUIRES_NEW}. Spring does not
+ * pass the propagation behavior to transaction execution listeners, so an interceptor records it here.
  */
 public final class RequiresNew {
 
@@ -13,14 +13,17 @@ public final class RequiresNew {
     private RequiresNew() {}
 
     /**
-     * Until the result is closed, what begins is to be independent of the scope that this thread is in now. One that only
-     * begins after this belongs to the same method, and its work is that method's.
+     * Marks transactions that begin before the result is closed as independent of the thread's current scope. A scope
+     * that begins after this call belongs to the same method, so the method's work stays part of it.
      */
     public static Asked isAsked() {
         return set(BranchScope.current().orElse(null));
     }
 
-    /** Until the result is closed, nothing is said: the transaction has begun, and others that begin in it are not it. */
+    /**
+     * Clears the mark until the result is closed. The marked transaction has begun, and the mark must not apply to
+     * others that begin inside it.
+     */
     public static Asked isNotAsked() {
         return set(null);
     }
@@ -44,14 +47,14 @@ public final class RequiresNew {
     }
 
     /**
-     * Whether the scope is that of a call which this service answers: how its methods are declared is not its caller's doing,
-     * who has made the call a part of the whole.
+     * Returns whether the scope belongs to an incoming call. The caller has made that call part of its transaction, and
+     * has no control over how this service declares its methods.
      */
     public static boolean isOfCall(@Nullable BranchScope scope) {
         return scope != null && scope.book().own().isPresent();
     }
 
-    /** To be closed on the thread that made it. */
+    /** Restores the previous mark when closed. Close it on the thread that created it. */
     @FunctionalInterface
     public interface Asked extends AutoCloseable {
         @Override

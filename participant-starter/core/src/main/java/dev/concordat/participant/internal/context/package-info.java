@@ -1,4 +1,7 @@
-/** What the current thread is bound to: the global transaction, and the branch that it works for. No SQL, no HTTP. */
+/**
+ * The thread-bound transaction context: the global transaction and the branch that the current thread works in.
+ * Contains no SQL or HTTP.
+ */
 @NullMarked
 package dev.concordat.participant.internal.context;
 

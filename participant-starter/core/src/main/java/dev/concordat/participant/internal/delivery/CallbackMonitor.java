@@ -26,7 +26,11 @@ final class CallbackMonitor {
     private volatile int rejectedWith;
     private volatile @Nullable String problem;
 
-    /** @param probe posts to a URL, as {@link CallbackProbe} does */
+    /**
+     * Creates a monitor.
+     *
+     * @param probe posts to a URL, as {@link CallbackProbe} does
+     */
     CallbackMonitor(BooleanSupplier hasBacklog, ToIntFunction<String> probe) {
         this.hasBacklog = hasBacklog;
         this.probe = probe;
@@ -52,7 +56,7 @@ final class CallbackMonitor {
         return problem;
     }
 
-    /** Looks for the cause if no callback has succeeded since the check before. */
+    /** Determines the cause if no callback has succeeded since the previous check. */
     void check(String url) {
         boolean lasting = suspicious && suspiciousBefore;
         suspiciousBefore = suspicious;

@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Makes phase two reach this instance: holds its lease, polls for orders or monitors the callbacks, and finishes what is prepared before
- * it leaves. It is used from one start to one stop. Thread-safe.
+ * Manages the delivery of phase-two orders to this instance. It renews the lease, polls for orders or monitors the
+ * callbacks, and waits for prepared branches at shutdown. Each object serves one start and one stop. Thread-safe.
  */
 public final class Delivery {
 
@@ -43,18 +43,18 @@ public final class Delivery {
     private final BackgroundWork work = new BackgroundWork(2);
     private final CountDownLatch attempted = new CountDownLatch(1);
 
-    /** Of the last registration that succeeded; a renewal that fails ends neither the lease nor the polls. */
+    /** The kind of the last successful registration. A failed renewal ends neither the lease nor the polls. */
     private volatile @Nullable Kind accepted;
 
     private volatile boolean drainTimedOut;
     private boolean stopped;
 
     /**
-     * Who this instance is.
+     * The identity and timing of this instance.
      *
-     * @param names under which it registers
-     * @param channel its name as a process, under which it polls and holds transactions open
-     * @param drain longest wait of a shutdown for prepared branches
+     * @param names the instance names under which it registers
+     * @param channel the name of this process, under which it polls and holds transactions open
+     * @param drain how long a shutdown waits for prepared branches at most
      */
     public record Settings(
             String cluster,
@@ -65,7 +65,7 @@ public final class Delivery {
             Duration drain) {}
 
     /**
-     * How orders reach this instance, for its health.
+     * The delivery state, for the health indicator.
      *
      * @param mode {@code polling}, {@code callbacks} or {@code unregistered}
      * @param misconfigured whether the problem needs a change of settings; an outage of the coordinators does not
@@ -97,7 +97,7 @@ public final class Delivery {
                 settings.names());
     }
 
-    /** Registers in the background, and keeps the lease. */
+    /** Registers this instance in the background, and keeps renewing its lease. */
     public void start() {
         work.repeat("renew the lease", settings.leaseInterval(), this::renew);
         work.repeat("check the callbacks", CHECK_INTERVAL, this::checkCallbacks);

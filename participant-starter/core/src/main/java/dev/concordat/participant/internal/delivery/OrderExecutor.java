@@ -55,7 +55,11 @@ final class OrderExecutor {
     /** A commit that the first of two threads executes. */
     private record SharedCommit(AtomicBoolean claimed, CompletableFuture<BranchAnswer> answer) {}
 
-    /** @param instance name of this process as the holder of open transactions */
+    /**
+     * Creates an executor.
+     *
+     * @param instance the name of this process as the holder of open transactions
+     */
     OrderExecutor(PhaseTwo phaseTwo, String cluster, String instance, ObservationRegistry observations) {
         this.phaseTwo = phaseTwo;
         this.cluster = cluster;

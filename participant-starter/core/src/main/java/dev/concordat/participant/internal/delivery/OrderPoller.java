@@ -125,7 +125,7 @@ final class OrderPoller {
     }
 
     private void begin(PollRequest first) {
-        // It outlives the transaction that may start it, so it inherits nothing.
+        // The thread outlives the transaction that may start it, so it inherits no thread locals.
         Thread thread = new Thread(null, () -> run(first), "concordat-poll-" + first.slot(), 0, false);
         thread.setDaemon(true);
         thread.start();

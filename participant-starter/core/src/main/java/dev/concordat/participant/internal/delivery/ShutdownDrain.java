@@ -26,7 +26,11 @@ final class ShutdownDrain {
     private final Runnable inquiry;
     private final List<String> ownNames;
 
-    /** @param inquiry requests the outcomes of all prepared branches and executes them */
+    /**
+     * Creates a drain.
+     *
+     * @param inquiry requests the outcomes of all prepared branches and executes them
+     */
     ShutdownDrain(
             BranchResource resource, Supplier<Optional<Backlog>> backlog, Runnable inquiry, List<String> ownNames) {
         this.resource = resource;

@@ -1,4 +1,7 @@
-/** How prepare, commit and abort reach this instance: by polling, or by callbacks that are monitored; from startup until shutdown. */
+/**
+ * Delivery of prepare, commit and abort orders to this instance, from startup until shutdown: polling, callback
+ * monitoring and draining.
+ */
 @NullMarked
 package dev.concordat.participant.internal.delivery;
 

@@ -52,7 +52,7 @@ final class AbortRetries {
     /**
      * Queues an abort.
      *
-     * @param limit after which it is dropped
+     * @param limit the time after which it is dropped
      * @return false if the queue is full or closed
      */
     synchronized boolean add(TransactionId transaction, String reason, List<BranchRequest> branches, Duration limit) {

@@ -13,22 +13,22 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.util.ReflectionUtils;
 
-/** Says at start where the annotation would have no effect, or not the one that is expected. */
+/** Checks at startup for uses of {@code @GlobalTransactional} that would have no effect or an unexpected one. */
 final class Annotations {
 
     private static final Logger LOG = LoggerFactory.getLogger(Annotations.class);
 
     private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
-    /** A quick look, which rules out most classes. */
+    /** A fast check that rules out most classes. */
     boolean areOn(Class<?> type) {
         return AnnotationUtils.isCandidateClass(type, GlobalTransactional.class);
     }
 
     /**
-     * Looks at each method of an annotated class, once.
+     * Checks each method of an annotated class, once per class.
      *
-     * @throws IllegalStateException if one of them cannot do what it says
+     * @throws IllegalStateException if a method's annotation cannot be honored
      */
     void check(Class<?> type) {
         if (checked.add(type)) {
@@ -53,7 +53,7 @@ final class Annotations {
         }
     }
 
-    /** As Spring does it for @Transactional, from 6.1 on. */
+    /** Applies the restriction that Spring has had for {@code @Transactional} since 6.1. */
     private static void refuseInListener(Method method, Propagation propagation) {
         if (AnnotatedElementUtils.hasAnnotation(method, TransactionalEventListener.class)
                 && propagation != Propagation.REQUIRES_NEW

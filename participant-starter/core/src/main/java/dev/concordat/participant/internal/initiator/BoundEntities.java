@@ -7,8 +7,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * What JPA knows on this thread beyond single transactions, as in a web request (open-in-view). After an abort it would be
- * read as if it were stored, and written with the next change. Spring forgets it after a rollback of the local one.
+ * Clears JPA persistence contexts that are bound to the thread beyond one transaction, as with open-in-view. After an
+ * abort, their entities would be read as if they were stored, and written with the next change. Spring does the same
+ * after a local rollback.
  */
 final class BoundEntities {
 
@@ -18,14 +19,14 @@ final class BoundEntities {
 
     private BoundEntities() {}
 
-    /** To be called when a transaction did not commit, or nobody knows. */
+    /** Call this when a transaction has aborted or its outcome is unknown. */
     static void forget() {
         if (PRESENT) {
             Jpa.forget();
         }
     }
 
-    /** Loaded only where there is JPA. */
+    /** Loaded only if JPA is on the class path. */
     private static final class Jpa {
 
         static void forget() {

@@ -8,37 +8,38 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How an initiator ends its transaction: what it asks the coordinators for, and what it may tell its caller. Only a
- * decision, or the certainty that nobody else has the list and nothing was decided, is told as such; everything else is
- * unknown (S23). Pure; what came of a step goes in, the next step comes out.
+ * Decides how an initiator completes its transaction: which request it sends to the coordinators, and which outcome it
+ * reports to its caller. An outcome is reported as definite only if it was decided, or if it is certain that nothing
+ * was decided and no other process has the branch list. Every other outcome is unknown (rule S23). The plan is
+ * pure: it takes the result of a step and returns the next step.
  */
 public final class CompletionPlan {
 
     private CompletionPlan() {}
 
-    /** What is to be done next. */
+    /** The next action of the initiator. */
     public sealed interface Step {
 
-        /** Ask for a commit, then {@link CompletionPlan#afterCommit}. */
+        /** Request the commit, then call {@link CompletionPlan#afterCommit}. */
         record Commit(List<BranchRequest> branches) implements Step {}
 
-        /** Ask for an abort, then {@link CompletionPlan#afterAbort}. */
+        /** Request the abort, then call {@link CompletionPlan#afterAbort}. */
         record Abort(Conclusion.Abort abort) implements Step {}
 
-        /** Over as if completed, but what failed calls may have prepared is told of an abort, as far as that goes. */
+        /** Final: completed, but a best-effort abort is sent for branches that failed calls may have prepared. */
         record CleanUp(Conclusion.Abort abort) implements Step {}
 
-        /** Over: everything is committed, or there was nothing to commit. */
+        /** Final: everything is committed, or there was nothing to commit. */
         record Completed() implements Step {}
 
-        /** Over: nothing is committed, and nothing will be. */
+        /** Final: nothing is committed, and nothing will be. */
         record Aborted(String reason, @Nullable String detail) implements Step {}
 
-        /** Over: it may be committed or not. */
+        /** Final: the transaction may or may not be committed. */
         record Unknown(String detail) implements Step {}
     }
 
-    /** The first step. */
+    /** Returns the first step. */
     public static Step of(Conclusion conclusion) {
         if (conclusion instanceof Conclusion.Commit commit) {
             return new Step.Commit(commit.branches());
@@ -59,12 +60,12 @@ public final class CompletionPlan {
         return new Step.CleanUp(new Conclusion.Abort(cause, leftOut, true));
     }
 
-    /** Where nothing can be prepared there is nobody to tell and nothing that could be committed. */
+    /** If no branch can be prepared, nothing could commit and no abort request is needed. */
     private static Step abortOrNot(Conclusion.Abort abort) {
         return abort.mustBeTold() ? new Step.Abort(abort) : aborted(abort.cause());
     }
 
-    /** What the coordinators say of the commit. */
+    /** Returns the step that follows the coordinators' reply to a commit request. */
     public static Step afterCommit(List<BranchRequest> branches, CommitReply reply) {
         if (reply instanceof CommitReply.Committed) {
             return new Step.Completed();
@@ -73,7 +74,8 @@ public final class CompletionPlan {
             return new Step.Aborted(aborted.reason(), null);
         }
         if (reply instanceof CommitReply.NothingDecided nothing) {
-            // Nobody else has the list, and we will not ask again: it cannot be committed any more.
+            // No other process has the branch list and the commit is not resent, so the transaction can no longer
+            // commit.
             AbortCause cause = new AbortCause("coordinator-unavailable", nothing.detail());
             return new Step.Abort(new Conclusion.Abort(cause, branches, true));
         }
@@ -83,7 +85,10 @@ public final class CompletionPlan {
         throw new IllegalArgumentException("no such reply: " + reply);
     }
 
-    /** What the coordinators say of the abort. Whatever it is but a commit, nobody asks for a commit any more. */
+    /**
+     * Returns the step that follows the coordinators' reply to an abort request. Every reply except committed means
+     * aborted, because no commit will be requested any more.
+     */
     public static Step afterAbort(Conclusion.Abort abort, CommitReply reply) {
         return reply instanceof CommitReply.Committed
                 ? new Step.Unknown("a coordinator reports it as committed")

@@ -14,13 +14,13 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 
-/** The template over the coordinators. */
+/** The {@link GlobalTransactionTemplate} implementation that completes transactions through the coordinators. */
 public final class CoordinatedTransactionTemplate implements GlobalTransactionTemplate, DisposableBean {
 
     private final Initiator initiator;
     private final LocalSuspension locals;
 
-    /** For the given service, whose local transactions these managers can suspend. */
+    /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
             CoordinatorClient coordinators,
             InitiatorSettings settings,
@@ -28,7 +28,10 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this(coordinators, settings, managers, new IncompleteCommits(), () -> OwnBranches.NONE);
     }
 
-    /** The same, with the reporter of commits that participants confirm late, and the service's own branches. */
+    /**
+     * Creates a template that also reports commits that participants confirm late, and commits the service's own
+     * branches directly.
+     */
     public CoordinatedTransactionTemplate(
             CoordinatorClient coordinators,
             InitiatorSettings settings,
@@ -71,14 +74,14 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         };
     }
 
-    /** A thread that has lost the transaction which it was started in must not begin another one by mistake. */
+    /** A thread that was started in a transaction without its context must not begin another one by mistake. */
     private <T extends @Nullable Object, E extends Throwable> T beginHere(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         BranchScope.refuseOnStrayThread();
         return begin(options, callback);
     }
 
-    /** Work that is done while the present transactions, global and local, are set aside. */
+    /** Work that runs while the current global and local transactions are suspended. */
     @FunctionalInterface
     private interface Work<T extends @Nullable Object, E extends Throwable> {
         T run() throws E;
@@ -104,7 +107,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         try {
             result = callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
-            // With the scope unbound, as nothing that we do now may join it.
+            // Unbind the scope first, because nothing that follows may join it.
             binding.close();
             if (options.abortsOn(thrown)) {
                 BoundEntities.forget();
@@ -120,7 +123,10 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         return result;
     }
 
-    /** The failure does not abort by itself, but may be why the work is not complete. */
+    /**
+     * Completes after an exception that does not cause an abort. If the commit fails, the exception is added as
+     * suppressed, because it may explain the missing work.
+     */
     private void completeAfter(Throwable thrown, BranchScope scope) {
         try {
             complete(scope);

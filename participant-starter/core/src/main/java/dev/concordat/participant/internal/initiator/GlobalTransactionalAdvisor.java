@@ -13,8 +13,8 @@ import org.springframework.beans.factory.BeanFactoryAware;
 import org.springframework.core.Ordered;
 
 /**
- * The annotation as an advisor that stands where that of {@code @Transactional} does: whatever comes outside of a local
- * transaction (retries, other threads, caches, access rules) comes outside of a global one too.
+ * The advisor for {@code @GlobalTransactional}. It has the same order as that of {@code @Transactional}, so advice that
+ * runs outside a local transaction (retry, async, cache, security) also runs outside a global one.
  */
 public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor implements BeanFactoryAware {
 
@@ -26,7 +26,7 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
     private final transient Advice advice;
     private transient @Nullable BeanFactory beans;
 
-    /** With a supplier, as advisors are made before most other beans. */
+    /** Takes a supplier, because advisors are created before most other beans. */
     public GlobalTransactionalAdvisor(Supplier<GlobalTransactionTemplate> template) {
         GlobalTransactionalSource source = new GlobalTransactionalSource();
         this.advice = new GlobalTransactionalInterceptor(source, template);
@@ -43,7 +43,9 @@ public final class GlobalTransactionalAdvisor extends AbstractPointcutAdvisor im
         this.beans = beanFactory;
     }
 
-    /** That of Spring's own, which users can set by {@code @EnableTransactionManagement(order = …)}. */
+    /**
+     * Returns the order of Spring's transaction advisor, which {@code @EnableTransactionManagement(order = …)} sets.
+     */
     @Override
     public int getOrder() {
         return beans != null && beans.containsBean(OF_SPRING) && beans.getBean(OF_SPRING) instanceof Ordered ordered

@@ -19,7 +19,7 @@ import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 
-/** Runs annotated methods by the template. Thread-safe. */
+/** Runs {@code @GlobalTransactional} methods through the template. Thread-safe. */
 final class GlobalTransactionalInterceptor implements MethodInterceptor {
 
     private final GlobalTransactionalSource source;
@@ -53,7 +53,10 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
         };
     }
 
-    /** One call, which may return a future: the decision is then made when that is done, and by its failure. */
+    /**
+     * One method invocation. If it returns a future, the decision waits for the future, whose failure counts as an
+     * exception.
+     */
     private static final class Run {
 
         private final MethodInvocation call;

@@ -17,8 +17,8 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 import org.springframework.util.ClassUtils;
 
 /**
- * Sees to it that the advisor is on every annotated bean, directly outside of the local transaction, whatever made the
- * bean's proxy. Neither ordered nor prior, so that all of Spring's have had their turn.
+ * Ensures that every annotated bean has the advisor directly outside its local transaction, however its proxy was
+ * created. This post-processor is unordered, so that it runs after all of Spring's.
  */
 public final class GlobalTransactionalPostProcessor
         implements SmartInstantiationAwareBeanPostProcessor, BeanClassLoaderAware {
@@ -28,7 +28,7 @@ public final class GlobalTransactionalPostProcessor
     private final Annotations annotations = new Annotations();
     private @Nullable ClassLoader loader = ClassUtils.getDefaultClassLoader();
 
-    /** With a supplier, as post-processors are made before all other beans. */
+    /** Takes a supplier, because post-processors are created before all other beans. */
     public GlobalTransactionalPostProcessor(Supplier<GlobalTransactionalAdvisor> advisor) {
         this.advisor = advisor;
     }
@@ -38,7 +38,7 @@ public final class GlobalTransactionalPostProcessor
         this.loader = classLoader;
     }
 
-    /** A bean in a circle of references is used before it is finished; it must be the same object then and later. */
+    /** A bean in a circular reference is injected before it is initialized, and must be the same object afterwards. */
     @Override
     public Object getEarlyBeanReference(Object bean, String name) {
         Object exposed = advised(bean, name);
@@ -104,7 +104,7 @@ public final class GlobalTransactionalPostProcessor
         return -1;
     }
 
-    /** Where nothing makes proxies for advisors: without Boot's AOP configuration. */
+    /** Creates the proxy if no auto-proxy creator has, as in an application without Boot's AOP auto-configuration. */
     private Object proxy(Object bean) {
         ProxyFactory factory = new ProxyFactory(bean);
         factory.setProxyTargetClass(true);

@@ -17,15 +17,14 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
 
 /**
- * Finds what is said about a method, in the places and the order in which {@code @Transactional} is looked for: the
- * method of the class, the class, the method of the interface, the interface; annotations of annotations too.
- * Thread-safe.
+ * Finds the {@code @GlobalTransactional} options of a method. The search order is that of {@code @Transactional}: the
+ * class's method, the class, the interface's method, the interface. Meta-annotations are included. Thread-safe.
  */
 final class GlobalTransactionalSource {
 
     private final ConcurrentMap<MethodClassKey, Optional<GlobalTransactionOptions>> known = new ConcurrentHashMap<>();
 
-    /** The options of a method when it is called on an object of this class; empty if it is not annotated. */
+    /** Returns the options of a method when it is called on an object of this class; empty if it is not annotated. */
     Optional<GlobalTransactionOptions> find(Method method, Class<?> type) {
         return method.getDeclaringClass() == Object.class
                 ? Optional.empty()

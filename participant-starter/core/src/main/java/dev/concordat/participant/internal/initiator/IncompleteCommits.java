@@ -40,7 +40,11 @@ public final class IncompleteCommits {
         listeners.add(listener);
     }
 
-    /** @param waited the configured wait; zero means that the application chose not to wait, which needs no warning */
+    /**
+     * Reports the participants that have not confirmed a commit.
+     *
+     * @param waited the configured wait; zero means that the application chose not to wait, which needs no warning
+     */
     void report(TransactionId transaction, Collection<String> participants, Duration waited) {
         List<String> due = waited.isZero() ? List.of() : dueForWarning(participants);
         for (String participant : due) {

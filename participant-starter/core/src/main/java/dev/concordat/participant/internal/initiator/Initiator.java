@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Begins a global transaction, and ends it by one request with the carried list. Thread-safe. */
+/** Begins global transactions, and completes each with one request that carries the branch list. Thread-safe. */
 final class Initiator {
 
     private static final Logger LOG = LoggerFactory.getLogger(Initiator.class);
@@ -61,7 +61,7 @@ final class Initiator {
         this.settings = settings;
     }
 
-    /** Sends nothing. */
+    /** Begins a transaction without contacting the coordinators. */
     BranchScope begin(GlobalTransactionOptions options) {
         if (TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException(
@@ -90,7 +90,7 @@ final class Initiator {
             scope.book().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
         }
         if (scope.book().rollbackOnly().isEmpty()) {
-            // Nobody has to ask for what is here.
+            // Prepare the branches that this process holds, so that they need no voting round.
             scope.voteStays().forEach(voted -> scope.book().heldVoted(voted.branch(), voted.vote(), voted.detail()));
         }
         Conclusion conclusion = scope.book().conclusion();
@@ -98,7 +98,7 @@ final class Initiator {
         carryOut(scope, CompletionPlan.of(conclusion));
     }
 
-    /** The work failed; never throws, as the failure of the work is what the caller must see. */
+    /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */
     void abandon(BranchScope scope, Throwable cause) {
         scope.book()
                 .setRollbackOnly(
@@ -134,7 +134,7 @@ final class Initiator {
             } else if (step instanceof CompletionPlan.Step.Completed) {
                 return;
             } else {
-                // Never told as a success: whoever adds a step says here what it means.
+                // An unknown step must never be reported as a success. Handle new kinds of step above.
                 throw new IllegalStateException("no such step: " + step);
             }
         }
@@ -163,7 +163,7 @@ final class Initiator {
             }
         }
         if (reply instanceof CommitReply.Committed committed && !committed.carriedOut()) {
-            // The last part of the request may have been a wait for the branches already.
+            // The request may already have spent part of its time waiting for the branches.
             long end = System.nanoTime()
                     + settings.awaitCompletion().toNanos()
                     - Math.min(System.nanoTime() - begin, AwaitHeader.LONGEST.toNanos());
@@ -198,7 +198,7 @@ final class Initiator {
             Duration left = Duration.ofNanos(end - System.nanoTime());
             incomplete.report(id, coordinators.awaitCompletion(id, branches, left), settings.awaitCompletion());
         } catch (RuntimeException e) {
-            // It is committed, and must not look as if it had failed.
+            // The transaction is committed, so the caller must not see a failure.
             LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);
         }
     }
@@ -239,7 +239,7 @@ final class Initiator {
         retries.close(settings.abortBudget());
     }
 
-    /** One line within the bounds of the contract's texts. */
+    /** Reduces a text to one line of printable ASCII within the contract's length limit. */
     private static String brief(String text) {
         String line = text.replaceAll("[^\\x20-\\x7e]", "?");
         return line.length() <= MAX_REASON ? line : line.substring(0, MAX_REASON);

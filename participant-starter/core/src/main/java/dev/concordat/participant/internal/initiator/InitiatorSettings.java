@@ -5,14 +5,14 @@ import dev.concordat.protocol.PrepareMode;
 import java.time.Duration;
 
 /**
- * How global transactions are begun and ended.
+ * Settings for beginning and completing global transactions.
  *
- * @param participant name of this service
- * @param timeout where nothing else is said
- * @param decisionBudget longest time to get the decision out of the coordinators
- * @param abortBudget longest time to tell the coordinators of an abort; participants find out by themselves otherwise
- * @param awaitCompletion longest wait after a decision to commit until all databases show it; zero for none
- * @param prepare when participants prepare, where nothing else is said
+ * @param participant the name of this service
+ * @param timeout the default transaction timeout
+ * @param decisionBudget the longest wait for the coordinators' decision
+ * @param abortBudget the longest time spent sending an abort; if that fails, participants learn the outcome by inquiry
+ * @param awaitCompletion the longest wait after a decision to commit until all databases show the commit; zero for none
+ * @param prepare the default prepare mode
  */
 public record InitiatorSettings(
         ParticipantName participant,

@@ -4,7 +4,10 @@ import java.lang.reflect.Method;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Results whose work is done only after the method has returned, when the decision has been made already. */
+/**
+ * Rejects methods whose result does its work only after the method has returned, when the transaction is already
+ * decided.
+ */
 final class LateWork {
 
     private static final Set<String> TYPES = Set.of(
@@ -21,7 +24,7 @@ final class LateWork {
 
     private LateWork() {}
 
-    /** By the signature, before anything was done. */
+    /** Checks the method's signature, before the method runs. */
     static void refuse(Method method) {
         Class<?>[] parameters = method.getParameterTypes();
         if (parameters.length > 0 && parameters[parameters.length - 1].getName().equals(CONTINUATION)) {
@@ -33,7 +36,7 @@ final class LateWork {
         }
     }
 
-    /** By what was returned, where the signature does not say it. */
+    /** Checks the returned object, whose type the signature may not reveal. */
     static void refuse(Method method, Object result) {
         if (isLate(result.getClass())) {
             throw new IllegalStateException(

@@ -22,9 +22,9 @@ final class LocalSuspension {
     }
 
     /**
-     * Suspends what is open on this thread until the result is ended.
+     * Suspends this thread's open local transactions until the result is ended.
      *
-     * @throws IllegalTransactionStateException if something stays open that nobody can suspend
+     * @throws IllegalTransactionStateException if a local transaction cannot be suspended
      */
     Suspended suspend() {
         if (!TransactionSynchronizationManager.isActualTransactionActive()) {
@@ -47,7 +47,7 @@ final class LocalSuspension {
         return !AopUtils.getTargetClass(manager).getSimpleName().equals("ResourcelessTransactionManager");
     }
 
-    /** To be ended on the same thread, once. */
+    /** The suspended local transactions. Call {@link #end} once, on the same thread. */
     static final class Suspended {
 
         private record Held(PlatformTransactionManager manager, TransactionStatus status) {}
@@ -69,7 +69,7 @@ final class LocalSuspension {
             }
         }
 
-        /** Resumes. */
+        /** Resumes the transactions. */
         void end(boolean succeeded) {
             while (!held.isEmpty()) {
                 Held last = held.pop();

@@ -16,7 +16,7 @@ public interface OwnBranches {
     @Nullable
     Commit beforeCommit(List<BranchKey> branches);
 
-    /** To be run only if the coordinators decided to commit. */
+    /** Commits the branches locally. Run it only if the coordinators decided to commit. */
     @FunctionalInterface
     interface Commit {
 

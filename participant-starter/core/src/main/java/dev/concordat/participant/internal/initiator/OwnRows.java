@@ -6,14 +6,17 @@ import java.util.Optional;
 import org.springframework.dao.OptimisticLockingFailureException;
 
 /**
- * A transaction that looks for rows which it has itself prepared does not find them, and fails with something that looks
- * like another's doing.
+ * Explains failures of a transaction that accesses rows which it has already prepared. It cannot see those rows, and
+ * the resulting exception looks like a conflict with another transaction.
  */
 final class OwnRows {
 
     private OwnRows() {}
 
-    /** Adds what is known to a failure; one that would mislead, as nobody else is in the way, is replaced. */
+    /**
+     * Adds the scope's hint to a failure. An optimistic locking failure is replaced, because it wrongly suggests a
+     * concurrent update.
+     */
     static void explain(BranchScope scope, Throwable failure) {
         Optional<String> hint = scope.hint();
         if (hint.isEmpty() || failure instanceof BranchRefusedException) {

@@ -8,12 +8,12 @@ import org.springframework.aop.support.ComposablePointcut;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
 
-/** Puts the tolerance around annotated beans, outside of local transactions. */
+/** Applies {@link ToleratesRollback} to annotated beans, with advice that runs outside their local transactions. */
 public final class ToleratesRollbackPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor {
 
     private static final long serialVersionUID = 1L;
 
-    /** For the annotation on methods and classes. */
+    /** Creates a post-processor that matches the annotation on methods and classes. */
     public ToleratesRollbackPostProcessor() {
         setBeforeExistingAdvisors(true);
         setProxyTargetClass(true);

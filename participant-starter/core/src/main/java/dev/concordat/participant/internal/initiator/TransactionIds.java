@@ -4,7 +4,7 @@ import dev.concordat.protocol.TransactionId;
 import java.security.SecureRandom;
 import java.time.Clock;
 
-/** Makes identifiers from the wall clock and a good source of randomness. Thread-safe. */
+/** Generates transaction ids from the wall clock and a secure random source. Thread-safe. */
 final class TransactionIds {
 
     private final Clock clock;

@@ -7,7 +7,10 @@ import dev.concordat.participant.Propagation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.CannotCreateTransactionException;
 
-/** Where a setting is missing without which no global transaction can be: begins none, and says which. */
+/**
+ * The template that is used when a required setting is missing. It begins no global transaction, and throws an
+ * exception that names the setting.
+ */
 public final class UnsettledTransactionTemplate implements GlobalTransactionTemplate {
 
     private final String missing;

@@ -1,4 +1,4 @@
-/** Begins global transactions and asks for their decision. No SQL, no HTTP. */
+/** The initiator, which begins global transactions and requests their decision. Contains no SQL or HTTP. */
 @NullMarked
 package dev.concordat.participant.internal.initiator;
 

@@ -18,8 +18,8 @@ import org.springframework.web.filter.OncePerRequestFilter;
 import org.springframework.web.util.WebUtils;
 
 /**
- * Opens a branch context for a request that belongs to a global transaction, and answers with the branches. A request
- * with the read-only marker gets a context that rejects writes.
+ * Opens a branch context for a request that belongs to a global transaction, and adds the branch list to the response.
+ * A request with the read-only marker gets a context that rejects writes.
  */
 public final class BranchContextFilter extends OncePerRequestFilter {
 
@@ -31,13 +31,19 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     private final Withdrawal withdrawal;
     private final RequestForwarder passingOn;
 
-    /** Of an instance that is alone; {@code refusals} say why no branch can begin now in a scope, or null. */
+    /**
+     * Creates a filter that never forwards requests. {@code refusals} returns why no branch can currently begin in a
+     * scope, or null.
+     */
     public BranchContextFilter(
             ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
         this(participant, refusals, withdrawal, "alone", Holders.NONE);
     }
 
-    /** {@code holders} says who holds what an earlier call began, {@code instance} is the name of this one. */
+    /**
+     * Creates a filter. {@code holders} finds the instance that holds the local transaction of an earlier call, and
+     * {@code instance} is the name of this instance.
+     */
     public BranchContextFilter(
             ParticipantName participant,
             Function<BranchScope, @Nullable String> refusals,
@@ -123,7 +129,10 @@ public final class BranchContextFilter extends OncePerRequestFilter {
                 header.acceptsCompactBranches());
     }
 
-    /** {@code given} is what goes on: ours, or in a dispatch what inner filters have put around it. */
+    /**
+     * {@code given} is the response to pass down the chain: the starter's wrapper or, in an async dispatch, the
+     * wrappers that inner filters have put around it.
+     */
     private static void run(
             HttpServletRequest request, BranchesResponse response, HttpServletResponse given, FilterChain chain)
             throws ServletException, IOException {
@@ -146,7 +155,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         }
     }
 
-    /** What an exception handler of Spring MVC has turned into an answer, if one has. */
+    /** Returns the exception that a Spring MVC exception handler has converted into a response, if any. */
     private static @Nullable String problem(HttpServletRequest request) {
         return request.getAttribute("org.springframework.web.servlet.DispatcherServlet.EXCEPTION")
                         instanceof Throwable thrown

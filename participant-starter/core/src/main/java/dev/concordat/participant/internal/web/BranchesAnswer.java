@@ -16,8 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the header of one answer says: the votes, or, under an error, that nothing is left behind. Said once; from then
- * on nothing can join the transaction in this call. Thread-safe.
+ * Computes the branch list header of one response: the votes or, for an error response, the result of rolling back the
+ * call's work. The header is computed once, after which no more work can join the transaction in this call.
+ * Thread-safe.
  */
 final class BranchesAnswer {
 
@@ -38,25 +39,25 @@ final class BranchesAnswer {
         this.redirectsReported = redirectsReported;
     }
 
-    /** The handler has returned, but others work on for it. */
+    /** Records that the request continues asynchronously after the handler returns. */
     synchronized void goesOnElsewhere() {
         elsewhere = true;
     }
 
-    /** That work has the context: what it does is in the book. */
+    /** Records that the asynchronous work has the transaction context, so its branches are in the registry. */
     synchronized void workWasSeen() {
         seen = true;
     }
 
     /**
-     * Whether a redirect must not be sent: the caller's client may follow it by itself, and what the header says would
-     * be lost.
+     * Returns whether a redirect must not be sent, because the caller's client may follow it automatically and lose the
+     * header.
      */
     boolean mustNotRedirect(int status) {
         if (redirectsReported || !FOLLOWED.contains(status)) {
             return false;
         }
-        // Not within the lock: the work that is waited for may take it.
+        // Wait outside the lock, which the awaited tasks may need.
         scope.awaitTasks();
         return hasVotesToLose();
     }
@@ -68,7 +69,10 @@ final class BranchesAnswer {
                         || scope.book().report().branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY));
     }
 
-    /** The header of an answer with this status; {@code problem} is what went wrong on the way to it, if known. */
+    /**
+     * Returns the header for a response with this status; {@code problem} describes an error during the request, if
+     * known.
+     */
     BranchesHeader header(boolean failed, int status, @Nullable String problem) {
         scope.awaitTasks();
         return say(failed, status, problem);

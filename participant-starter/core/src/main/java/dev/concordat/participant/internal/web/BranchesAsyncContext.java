@@ -10,7 +10,10 @@ import jakarta.servlet.ServletResponse;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** The servlet's own asynchronous mode: an answer that is completed without a dispatch passes no filter again. */
+/**
+ * Adds the branch list to responses in the servlet API's asynchronous mode. A response that is completed without a
+ * dispatch does not pass through the filters again.
+ */
 final class BranchesAsyncContext implements AsyncContext {
 
     private final AsyncContext delegate;

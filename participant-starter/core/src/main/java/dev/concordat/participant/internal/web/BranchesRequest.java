@@ -8,7 +8,10 @@ import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
 
-/** Sees to it that work that goes on after the handler answers by the same response, and completes through us. */
+/**
+ * A request wrapper that makes asynchronous work use the wrapped response and complete through {@link
+ * BranchesAsyncContext}.
+ */
 final class BranchesRequest extends HttpServletRequestWrapper {
 
     private final BranchesResponse response;
@@ -26,7 +29,7 @@ final class BranchesRequest extends HttpServletRequestWrapper {
     @Override
     public AsyncContext startAsync(ServletRequest request, ServletResponse given) {
         AsyncContext started = super.startAsync(request, given);
-        // At once, as the work may have ended before the handler returns.
+        // Record this immediately, because the work may finish before the handler returns.
         response.answer().goesOnElsewhere();
         if (response.scope().isReadOnly()) {
             // An enlisted call needs no listener: its caller treats a response without the branch list as lost.

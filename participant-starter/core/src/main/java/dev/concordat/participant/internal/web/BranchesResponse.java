@@ -14,11 +14,11 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.web.util.ContentCachingResponseWrapper;
 
 /**
- * Holds the body back until the branches are known, as the header goes before it; streams and server-sent events too.
- * What sends the answer at once (errors, redirects) gets the header first.
+ * Buffers the response body until the branches are known, because their header must precede it. This includes streams
+ * and server-sent events. Methods that send the response immediately (errors, redirects) write the header first.
  *
- * <p>The buffer is hidden from the chain of wrappers. Filters commonly reuse a {@link ContentCachingResponseWrapper} that
- * they find there and copy its body to the response, which would send the body before the header.
+ * <p>The buffer is hidden from the chain of wrappers. Filters commonly reuse a {@link ContentCachingResponseWrapper}
+ * that they find there and copy its body to the response, which would send the body before the header.
  */
 final class BranchesResponse extends HttpServletResponseWrapper {
 
@@ -61,14 +61,14 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     /**
-     * Sends the answer. From here on nothing can join the transaction in this call.
+     * Sends the response. Afterwards no more work can join the transaction in this call.
      *
-     * @param failed whether the status does not tell yet that it is an error
+     * @param failed whether the request failed although the status does not show an error yet
      */
     void finish(boolean failed, @Nullable String problem) throws IOException {
         if (failed) {
             writeHeader(true, getStatus(), problem);
-            // Half a body, once sent, would make a success of it: the status is the container's to set.
+            // Sending a partial body would commit a success status. The container must set the error status.
             resetBuffer();
             return;
         }
@@ -79,7 +79,10 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         buffer.copyBodyToResponse();
     }
 
-    /** Of a body that is not sent, as in an answer to HEAD or a 304; that of one that is sent the body tells. */
+    /**
+     * Sets the length of a body that is not sent, as in a response to HEAD or a 304. The length of a body that is sent
+     * comes from the buffer.
+     */
     private void announceLength() {
         String length = getHeader(HttpHeaders.CONTENT_LENGTH);
         if (length != null && buffer.getContentSize() == 0) {
@@ -95,7 +98,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         } else if (!aborts) {
             return;
         }
-        // Votes are for one transaction only: an answer from a cache would report branches that nobody prepared.
+        // Votes apply to one transaction only: a cached response would report branches that were never prepared.
         setHeader("Cache-Control", "no-store");
     }
 
@@ -167,8 +170,8 @@ final class BranchesResponse extends HttpServletResponseWrapper {
         if (!replace(SC_FOUND)) {
             writeHeader(false, SC_FOUND, null);
             resetBuffer();
-            // Not by its sisters: what is around us, such as Spring's filter for forwarded headers, knows this one
-            // only.
+            // Call this overload: outer wrappers, such as that of Spring's forwarded header filter, override only this
+            // one.
             super.sendRedirect(location);
         }
     }

@@ -13,12 +13,13 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.filter.ServerHttpObservationFilter;
 
 /**
- * Where the coordinators call. Not a controller: each transaction comes by here, and Spring MVC would take more processor time for
- * the call than what it is about. The application's filters are passed as by any other request.
+ * Receives the coordinators' callbacks. It is a servlet rather than a controller because it is called for every
+ * transaction, and Spring MVC would use more CPU time than the callback itself. The application's filters apply as for
+ * any other request.
  */
 public final class CallbackServlet extends HttpServlet {
 
-    /** The calls that there are, each at its very path. */
+    /** The exact paths of the callbacks. */
     public static final List<String> PATHS =
             List.of(Callbacks.PATH + "/prepare", Callbacks.PATH + "/commit", Callbacks.PATH + "/abort");
 
@@ -37,7 +38,11 @@ public final class CallbackServlet extends HttpServlet {
 
     private final transient BooleanSupplier localOnly;
 
-    /** @param localOnly whether requests from other machines are rejected, because no coordinator is expected to call */
+    /**
+     * Creates the servlet.
+     *
+     * @param localOnly whether requests from other machines are rejected, because no coordinator is expected to call
+     */
     public CallbackServlet(Callbacks callbacks, BooleanSupplier localOnly) {
         this.localOnly = localOnly;
         this.callbacks = callbacks;
@@ -53,7 +58,7 @@ public final class CallbackServlet extends HttpServlet {
             return;
         }
         String call = request.getServletPath().substring(Callbacks.PATH.length() + 1);
-        // One byte more than there may be shows that there are too many.
+        // Read one byte beyond the limit to detect an oversized body.
         byte[] body = request.getInputStream().readNBytes(Limits.MAX_BODY_BYTES + 1);
         ResponseEntity<byte[]> answer = callbacks.call(call, request.getHeader(HttpHeaders.AUTHORIZATION), body);
         response.setStatus(answer.getStatusCode().value());

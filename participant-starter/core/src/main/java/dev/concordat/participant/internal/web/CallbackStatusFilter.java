@@ -10,13 +10,20 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.util.function.IntConsumer;
 
-/** Reports the status of each callback. It runs before the application's filters, so it also sees what Spring Security rejects. */
+/**
+ * Reports the status of each callback. It runs before the application's filters, so it also sees requests that Spring
+ * Security rejects.
+ */
 public final class CallbackStatusFilter implements Filter {
 
     private final String ignoredAgent;
     private final IntConsumer statuses;
 
-    /** @param ignoredAgent user agent of requests that are no callbacks */
+    /**
+     * Creates the filter.
+     *
+     * @param ignoredAgent the user agent of requests that are not callbacks
+     */
     public CallbackStatusFilter(String ignoredAgent, IntConsumer statuses) {
         this.ignoredAgent = ignoredAgent;
         this.statuses = statuses;

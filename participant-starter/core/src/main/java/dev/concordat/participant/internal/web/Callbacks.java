@@ -24,10 +24,13 @@ import org.springframework.http.ResponseEntity;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The callbacks of contract.md 3. Reads and writes JSON itself, whatever the application does to its own. */
+/**
+ * Handles the coordinators' callbacks (docs/contract.md, section 3). It has its own JSON mapper, so the application's
+ * JSON configuration has no effect on it.
+ */
 public final class Callbacks {
 
-    /** Where the callbacks live, below the address of the participant. */
+    /** The base path of the callbacks, relative to the participant's URL. */
     public static final String PATH = "/concordat";
 
     private static final Problem MALFORMED = new Problem(
@@ -42,16 +45,17 @@ public final class Callbacks {
                     always -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
             .build();
 
-    /** Of an instance without a name. */
+    /** Creates a handler for an instance without a name. */
     public Callbacks(String cluster, @Nullable String token, PhaseTwo phaseTwo) {
         this(cluster, token == null ? null : () -> List.of(token), phaseTwo, null);
     }
 
     /**
-     * With the cluster whose orders are taken, and the bearer tokens of which they must carry one, if any.
+     * Creates a handler that accepts orders from the given cluster.
      *
-     * @param tokens asked at each call; null to take orders without one
-     * @param instance name of this one; what another one was asked for, it does not have
+     * @param tokens supplies, for each call, the bearer tokens of which it must carry one; null to require none
+     * @param instance the name of this instance, which does not hold the open transactions of orders addressed to
+     *     another
      */
     public Callbacks(
             String cluster, @Nullable Supplier<List<String>> tokens, PhaseTwo phaseTwo, @Nullable String instance) {
@@ -61,7 +65,11 @@ public final class Callbacks {
         this.phaseTwo = phaseTwo;
     }
 
-    /** @param call {@code prepare}, {@code commit} or {@code abort} */
+    /**
+     * Handles one callback.
+     *
+     * @param call {@code prepare}, {@code commit} or {@code abort}
+     */
     ResponseEntity<byte[]> call(String call, @Nullable String authorization, byte[] body) {
         if (!isAuthorized(authorization)) {
             return problem(new Problem(401, "unauthorized", "Unauthorized", "a bearer token is needed"));

@@ -5,10 +5,10 @@ import java.net.URI;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Which instance of this participant holds the local transaction of a global one open. */
+/** Finds the instance of this participant that holds a global transaction's local transaction open. */
 public interface Holders {
 
-    /** Of an instance that holds nothing, and knows of nobody. */
+    /** For an instance that holds no transactions and knows no other instances. */
     Holders NONE = new Holders() {
         @Override
         public boolean mayHold() {
@@ -27,21 +27,24 @@ public interface Holders {
     };
 
     /**
-     * Another instance.
+     * Another instance of this participant.
      *
-     * @param base address of the application there, without a slash at the end; null if it is not known
+     * @param base the URL of its application, without a trailing slash; null if unknown
      */
     record Holder(String instance, @Nullable URI base) {}
 
-    /** Whether this participant keeps local transactions open although the caller did not ask for it. */
+    /** Returns whether this participant keeps local transactions open even if the caller did not request it. */
     boolean mayHold();
 
-    /** Whether it is this one. */
+    /** Returns whether this instance holds the transaction. */
     boolean isHere(TransactionId transaction);
 
-    /** Another one that holds it; asks the databases, as it may have been begun a moment ago. */
+    /**
+     * Returns the other instance that holds the transaction, if any. Queries the databases, because the transaction may
+     * have just begun.
+     */
     Optional<Holder> elsewhere(TransactionId transaction);
 
-    /** It answers where it was said to be. */
+    /** Records that the holder responded at its URL. */
     default void isReached(Holder holder) {}
 }

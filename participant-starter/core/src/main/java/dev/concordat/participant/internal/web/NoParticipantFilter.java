@@ -9,7 +9,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Turns calls of a global transaction away from an application that has no name to take part under, and no need of one. */
+/** Rejects the calls of a global transaction in an application that has no participant name and does not need one. */
 public final class NoParticipantFilter extends OncePerRequestFilter {
 
     private static final Problem CANNOT = new Problem(

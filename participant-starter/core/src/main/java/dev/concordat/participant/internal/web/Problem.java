@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.springframework.http.HttpStatus;
 
-/** An RFC 9457 answer whose texts are ours, so that they need no escaping beyond quotes. */
+/** An RFC 9457 problem response. Its texts come from the starter, so only quotes and backslashes need escaping. */
 record Problem(int status, String slug, String title, String detail) {
 
     static final String MEDIA_TYPE = "application/problem+json";

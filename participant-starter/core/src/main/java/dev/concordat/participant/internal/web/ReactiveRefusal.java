@@ -17,8 +17,8 @@ import org.springframework.web.server.WebFilterChain;
 import reactor.core.publisher.Mono;
 
 /**
- * A service on Spring WebFlux takes no part as a callee: its handlers change threads as they like, and what they write
- * would be committed at once. Calls of a global transaction are refused before anything is done.
+ * Rejects the calls of a global transaction in a Spring WebFlux service, before any handler runs. Such a service cannot
+ * participate as a callee: its handlers switch threads freely, and their writes would commit immediately.
  *
  * <p>A call with the read-only marker is served only if its method is safe, because writes cannot be detected reliably.
  * Its scope goes into Reactor's context, from where {@code WebClient} forwards the marker.

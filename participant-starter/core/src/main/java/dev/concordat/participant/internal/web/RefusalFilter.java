@@ -9,8 +9,9 @@ import java.util.Optional;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Answers for a refusal that nobody handled, instead of the container's bare 500. A call of a global transaction gets the
- * reason; any other, if trying again later may help, the application's own error page with 503.
+ * Converts an unhandled {@code BranchRefusedException} into a response, instead of the container's plain 500. A call of
+ * a global transaction gets the reason. Any other request gets the application's error page with 503 if a later retry
+ * may succeed.
  */
 public final class RefusalFilter extends OncePerRequestFilter {
 

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells of refusals now and then: under load there are many, and all for the same reason. Thread-safe. */
+/** Logs refusals at a limited rate, because under load there are many with the same cause. Thread-safe. */
 final class RefusalLog {
 
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);

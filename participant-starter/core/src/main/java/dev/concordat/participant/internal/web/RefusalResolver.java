@@ -11,9 +11,9 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
- * Answers a call of a global transaction whose work was refused with the reason. Comes before the application's own
- * handlers: one that turns every exception into a page must not hide from the caller that nothing was done. Calls of no
- * global transaction are the application's own affair.
+ * Responds with the reason when the work of a call in a global transaction was refused. It runs before the
+ * application's exception handlers, so that a catch-all handler cannot hide from the caller that nothing was done.
+ * Requests outside global transactions are left to the application.
  */
 public final class RefusalResolver implements HandlerExceptionResolver, Ordered {
 

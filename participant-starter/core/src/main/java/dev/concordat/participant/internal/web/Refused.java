@@ -9,17 +9,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A refusal as an answer. Transaction managers and frameworks wrap what is thrown at a commit, so it is looked for among
- * the causes.
+ * Converts a {@link BranchRefusedException} into an HTTP response. The exception is searched for among the causes,
+ * because transaction managers and frameworks wrap exceptions that are thrown at commit.
  *
- * @param refusal what was thrown
+ * @param refusal the exception
  */
 record Refused(BranchRefusedException refusal) {
 
     private static final int CONFLICT = 409;
     private static final int UNAVAILABLE = 503;
 
-    /** In seconds; slots are given back in phase two, which takes milliseconds where all is well. */
+    /** In seconds. Phase two frees slots, and normally takes milliseconds. */
     static final String RETRY_AFTER = "1";
 
     static Optional<Refused> in(@Nullable Throwable thrown) {

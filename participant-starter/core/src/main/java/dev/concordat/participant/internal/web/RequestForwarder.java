@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Passes a call on to the instance that holds the local transaction of its global one open, as it is, body by body; one hop
- * and no more. Thread-safe.
+ * Forwards a call to the instance that holds its global transaction's local transaction open. The request and response
+ * bodies are streamed unchanged, and a call is forwarded at most once. Thread-safe.
  */
 final class RequestForwarder {
 
@@ -39,7 +39,7 @@ final class RequestForwarder {
     private static final int BAD_GATEWAY = 502;
     private static final Duration CONNECT = Duration.ofSeconds(1);
 
-    /** Of this connection only, or the client's own to set. */
+    /** Hop-by-hop headers, and headers that the forwarding client sets itself. */
     private static final Set<String> NOT_PASSED_ON = Set.of(
             "connection",
             "content-length",
@@ -57,7 +57,7 @@ final class RequestForwarder {
 
     private final String self;
     private final Holders holders;
-    /** With threads of its own, so only where something is passed on. */
+    /** Created on first use, because the client starts its own threads. */
     private final Supplier<HttpClient> client = SingletonSupplier.of(() -> HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .followRedirects(HttpClient.Redirect.NEVER)
@@ -70,7 +70,10 @@ final class RequestForwarder {
         this.holders = holders;
     }
 
-    /** Answers the call if another instance holds what it belongs to; false if it is to be handled here. */
+    /**
+     * Forwards or rejects the call if another instance holds its transaction. Returns false if this instance must
+     * handle the call.
+     */
     boolean answers(HttpServletRequest request, HttpServletResponse response, TransactionHeader header)
             throws IOException {
         boolean wanted = header.prepare() == PrepareMode.ON_REQUEST || holders.mayHold();
@@ -117,7 +120,7 @@ final class RequestForwarder {
                     holder.instance(),
                     holder.base(),
                     e.toString());
-            // Without the header of the branches: who knows what was done.
+            // Send no branch list, because it is unknown which work the holder did.
             new Problem(
                             BAD_GATEWAY,
                             "outcome-unknown",
@@ -175,7 +178,7 @@ final class RequestForwarder {
         return length > 0 ? BodyPublishers.fromPublisher(publisher, length) : publisher;
     }
 
-    /** There a body need not say how long it is. */
+    /** An HTTP/2 request can have a body without declaring its length. */
     private static boolean isHttp2(HttpServletRequest request) {
         return request.getProtocol().startsWith("HTTP/2");
     }

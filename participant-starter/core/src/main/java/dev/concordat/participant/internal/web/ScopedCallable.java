@@ -6,14 +6,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.web.context.request.NativeWebRequest;
 import org.springframework.web.context.request.async.CallableProcessingInterceptor;
 
-/** Takes the context along when a handler returns a Callable, which runs on another thread. One per request. */
+/**
+ * Propagates the transaction context to a {@code Callable} that a handler returns, which runs on another thread. Each
+ * request has its own instance.
+ */
 final class ScopedCallable implements CallableProcessingInterceptor {
 
     private final BranchScope scope;
     private final Runnable seen;
     private BranchScope.@Nullable Binding binding;
 
-    /** {@code seen} is told that work has begun that has the context. */
+    /** {@code seen} runs when the callable starts with the context. */
     ScopedCallable(BranchScope scope, Runnable seen) {
         this.scope = scope;
         this.seen = seen;

@@ -4,13 +4,13 @@ import dev.concordat.participant.branch.BranchKey;
 import java.util.Collection;
 import java.util.Set;
 
-/** Rolls back what a call prepared that failed. */
+/** Rolls back the branches that a failed call has prepared. */
 @FunctionalInterface
 public interface Withdrawal {
 
-    /** Where nothing can be prepared. */
+    /** For a context in which nothing can be prepared. */
     Withdrawal NONE = branches -> Set.of();
 
-    /** Those of these branches that are rolled back for good; returns within a bound. */
+    /** Rolls back the branches, within a time limit, and returns those that are definitely rolled back. */
     Set<BranchKey> withdraw(Collection<BranchKey> branches);
 }

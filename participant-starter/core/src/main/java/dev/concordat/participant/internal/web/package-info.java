@@ -1,5 +1,6 @@
 /**
- * The server side: reads the request header, answers with the branches, and serves the coordinators' callbacks.
+ * HTTP server support: reads the transaction header, adds the branch list to the response, and serves the coordinators'
+ * callbacks.
  */
 @NullMarked
 package dev.concordat.participant.internal.web;
