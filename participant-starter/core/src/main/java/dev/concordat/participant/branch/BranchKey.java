@@ -3,7 +3,7 @@ package dev.concordat.participant.branch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 
-/** Names a branch among all transactions. */
+/** Identifies a branch across all global transactions. */
 public record BranchKey(TransactionId transaction, BranchId branch) {
     @Override
     public String toString() {

@@ -1,11 +1,11 @@
 package dev.concordat.participant.branch;
 
-/** What a coordinator can ask of a branch. */
+/** A command that a coordinator sends for one branch. */
 public enum Order {
-    /** Say how it votes. */
+    /** Requests the branch's vote. */
     PREPARE,
-    /** Carry out the decision to commit. */
+    /** Executes the decision to commit. */
     COMMIT,
-    /** Carry out the decision to abort. */
+    /** Executes the decision to abort. */
     ABORT
 }

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.branch;
 
 /**
- * Why a transaction can only abort.
+ * The reason why a transaction is rollback-only.
  *
- * @param reason in a word
- * @param detail for people
+ * @param reason short reason code
+ * @param detail human-readable explanation
  */
 public record AbortCause(String reason, String detail) {}

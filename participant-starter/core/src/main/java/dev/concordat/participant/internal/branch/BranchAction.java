@@ -7,35 +7,35 @@ import dev.concordat.protocol.Vote;
 import dev.concordat.protocol.WireName;
 import org.jspecify.annotations.Nullable;
 
-/** What to do next about an {@link Order}. */
+/** The next action in executing an {@link Order}. */
 public sealed interface BranchAction {
 
-    /** Commit the prepared transaction, then look again. */
+    /** Commit the prepared transaction, then read the evidence again. */
     record CommitPrepared() implements BranchAction {}
 
-    /** Roll the prepared transaction back, then look again. */
+    /** Roll back the prepared transaction, then read the evidence again. */
     record RollBackPrepared() implements BranchAction {}
 
-    /** Write a tombstone, then look again. */
+    /** Write a tombstone, then read the evidence again. */
     record LeaveTombstone() implements BranchAction {}
 
-    /** Nothing can be done now; the order must come again. */
+    /** No action is possible now; the order must be retried. */
     record AskAgain(String detail) implements BranchAction {}
 
-    /** Answer; nothing is left to do. */
+    /** Return this result; the order needs no further action. */
     record Answer(WireName result, @Nullable String detail) implements BranchAction {
 
-        /** The answer to a question for a vote. */
+        /** Creates the result of a prepare order. */
         static Answer vote(Vote vote, @Nullable String detail) {
             return new Answer(vote, detail);
         }
 
-        /** The answer to a commit. */
+        /** Creates the result of a commit order. */
         static Answer commit(CommitResult result, @Nullable String detail) {
             return new Answer(result, detail);
         }
 
-        /** The answer to an abort. */
+        /** Creates the result of an abort order. */
         static Answer abort(AbortResult result, @Nullable String detail) {
             return new Answer(result, detail);
         }

@@ -1,22 +1,22 @@
 package dev.concordat.participant.internal.branch;
 
-/** What the database says of a branch. */
+/** The state of a branch as found in the database. */
 public sealed interface BranchEvidence {
 
-    /** Its prepared transaction is there. */
+    /** The branch's prepared transaction exists. */
     record Prepared() implements BranchEvidence {}
 
     /**
-     * Its prepared transaction is there, and this service may not end it.
+     * The branch's prepared transaction exists, but this service is not allowed to finish it.
      *
-     * @param owner role that it belongs to
+     * @param owner role that owns the prepared transaction
      * @param self role of this service
      */
     record Foreign(String owner, String self) implements BranchEvidence {}
 
-    /** Nothing is prepared, and its fence row is visible. */
+    /** The branch has no prepared transaction, and its fence row is visible. */
     record Fenced(FenceKind kind) implements BranchEvidence {}
 
-    /** Neither a prepared transaction nor a fence row. */
+    /** The branch has neither a prepared transaction nor a fence row. */
     record Nothing() implements BranchEvidence {}
 }

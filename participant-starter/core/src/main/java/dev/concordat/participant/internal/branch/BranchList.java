@@ -19,11 +19,11 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The branches of a context as others are told of them: to be committed, to be aborted, or as a report to the caller.
+ * Builds the lists of a context's branches for a commit request, an abort request or the response to the caller.
  *
- * @param self whose context it is
- * @param branches what became of each, in order; read only
- * @param held what is held open for it
+ * @param self the participant that owns the context
+ * @param branches the state of each branch, in order; never modified here
+ * @param held the branches that are held open for the context
  * @param leftOutBelow whether a callee reported that prepared branches may exist which it does not name
  */
 record BranchList(
@@ -43,7 +43,7 @@ record BranchList(
         return prepared + held.size() > Limits.MAX_BRANCHES;
     }
 
-    /** What a participant reports to its caller under an answer that is no error. */
+    /** Returns the entries that a participant reports to its caller in a successful response. */
     List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         branches.forEach((branch, state) -> {
@@ -63,7 +63,7 @@ record BranchList(
         return entries;
     }
 
-    /** What may still be prepared after an error, but for those that are gone. */
+    /** Returns the branches that may still be prepared after an error, except those in {@code gone}. */
     List<Entry> leftBehind(Collection<BranchId> gone) {
         List<Entry> entries = new ArrayList<>();
         branches.forEach((branch, state) -> {
@@ -75,7 +75,7 @@ record BranchList(
         return entries;
     }
 
-    /** How the initiator ends the transaction, which can only abort if there is a cause. */
+    /** Determines how the initiator completes the transaction. A non-null {@code cause} forces an abort. */
     Conclusion conclusion(@Nullable AbortCause cause) {
         if (cause != null) {
             return new Conclusion.Abort(cause, toAbort(), mayBePrepared());
@@ -113,7 +113,7 @@ record BranchList(
         return named.subList(0, Math.min(named.size(), Limits.MAX_BRANCHES));
     }
 
-    /** Every branch that may have been prepared, as far as its participant is known; those of failed calls last. */
+    /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */
     List<BranchRequest> toAbort() {
         List<BranchRequest> named = new ArrayList<>();
         branches.forEach((branch, state) -> {
@@ -153,7 +153,7 @@ record BranchList(
     }
 
     private static BranchRequest request(BranchId branch, ParticipantName participant, Vote vote) {
-        // A refused branch is named without a vote: it is told the abort, in case that it was prepared after all.
+        // A refused branch is listed without a vote, so that it receives the abort in case it was prepared after all.
         String wire = vote == Vote.REFUSED ? null : vote.wireName();
         return new BranchRequest(branch.value(), participant.value(), wire, null);
     }

@@ -11,14 +11,14 @@ import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
 
 /**
- * Order and evidence give the next move (R6): never is an outcome inferred from "not found". Every move but an
- * answer changes the evidence, so following the moves ends after at most three of them.
+ * Derives the next action from an order and the evidence in the database. An outcome is never inferred from "not found"
+ * (R6). Every action other than a result changes the evidence, so the sequence ends after at most three actions.
  */
 final class BranchMachine {
 
     private BranchMachine() {}
 
-    /** The next move. */
+    /** Returns the next action. */
     public static BranchAction next(Order order, BranchEvidence evidence) {
         if (evidence instanceof Foreign foreign) {
             return new BranchAction.AskAgain(notOurs(foreign));
@@ -30,7 +30,7 @@ final class BranchMachine {
         };
     }
 
-    /** It is there, so it is neither lost nor done, whatever is ordered. */
+    /** Explains a foreign prepared transaction. It exists, so the branch is neither lost nor done, for any order. */
     private static String notOurs(Foreign foreign) {
         return "prepared, owner " + foreign.owner() + ", this service is " + foreign.self() + ": GRANT "
                 + foreign.owner() + " TO " + foreign.self() + ", or connect as " + foreign.owner();
@@ -46,7 +46,8 @@ final class BranchMachine {
                 case TOMBSTONE -> Answer.vote(Vote.REFUSED, "aborted here");
             };
         }
-        // Whoever is asked and has not prepared will never be: late work must not become a prepared orphan (S11).
+        // A branch that is not prepared when its vote is requested must never prepare: late work would become a
+        // prepared orphan (S11).
         return new BranchAction.LeaveTombstone();
     }
 

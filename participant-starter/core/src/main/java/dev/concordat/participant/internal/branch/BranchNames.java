@@ -3,7 +3,10 @@ package dev.concordat.participant.internal.branch;
 import dev.concordat.protocol.BranchId;
 import org.jspecify.annotations.Nullable;
 
-/** The names that one context gives out: numbers, below its own branch where it has one. Not thread-safe. */
+/**
+ * Generates the branch ids of one context: consecutive numbers, nested under the context's own branch if it has one.
+ * Not thread-safe.
+ */
 final class BranchNames {
 
     private static final int MAX_DIGITS = 4;
@@ -11,7 +14,7 @@ final class BranchNames {
     private final @Nullable BranchId own;
     private int children;
 
-    /** Of a call that works in branch {@code own}; null for an initiator. */
+    /** Creates the generator for a call that runs in branch {@code own}, which is null for an initiator. */
     BranchNames(@Nullable BranchId own) {
         this.own = own;
     }
@@ -21,12 +24,15 @@ final class BranchNames {
         return own == null ? new BranchId(Integer.toString(children)) : own.child(children);
     }
 
-    /** The same in one of several databases. */
+    /** Appends the database tag to a branch id, for a service with several databases. */
     static BranchId in(BranchId branch, String database) {
         return new BranchId(branch.value() + "." + database);
     }
 
-    /** How many branches came before the own one, as far as its name tells: {@code 2.1} is a call inside of the second. */
+    /**
+     * Estimates from the context's own branch id how many branches precede it: {@code 2.1} is a call inside the second
+     * branch.
+     */
     int before() {
         return own == null ? 0 : Math.max(0, sum(own) - 1);
     }
@@ -39,7 +45,7 @@ final class BranchNames {
         return sum;
     }
 
-    /** Not the tag of a database. */
+    /** Whether this part of an id is a number rather than a database tag. */
     private static boolean isNumber(String part) {
         return part.length() <= MAX_DIGITS
                 && !part.isEmpty()

@@ -24,8 +24,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The branches that one context has given out, and what became of them: the carried list in the making. Thread-safe.
- * Once {@linkplain #seal() sealed} it takes nothing in any more, so that nothing can join behind the decision.
+ * Records the branches that one context has opened and their states, from which the branch list is built. Once
+ * {@linkplain #seal() sealed}, the registry accepts no more work, so no branch can join after the decision.
+ * Thread-safe.
  */
 public final class BranchRegistry {
 
@@ -39,7 +40,7 @@ public final class BranchRegistry {
     private final Set<BranchId> locals = new LinkedHashSet<>();
     private final HeldBranches held = new HeldBranches();
 
-    /** What was rolled back and nobody has made good for, whether it came to a branch or not. */
+    /** Rolled-back work that has not been retried successfully, whether or not it became a branch. */
     private final Set<LocalWork> missed = new LinkedHashSet<>();
 
     private @Nullable AbortCause abortCause;
@@ -57,42 +58,47 @@ public final class BranchRegistry {
         this.toleratesLostCalls = toleratesLostCalls;
     }
 
-    /** The book of an initiator. */
+    /** Creates the registry of an initiator. */
     public static BranchRegistry ofInitiator(ParticipantName self, boolean toleratesLostCalls) {
         return new BranchRegistry(null, self, toleratesLostCalls);
     }
 
-    /** The book of a call that works in branch {@code own}. */
+    /** Creates the registry of an incoming call that runs in branch {@code own}. */
     public static BranchRegistry ofCall(BranchId own, ParticipantName self) {
         return new BranchRegistry(own, self, false);
     }
 
-    /** The branch that this context works in; empty for an initiator. */
+    /** Returns the branch that this context runs in; empty for an initiator. */
     public Optional<BranchId> own() {
         return Optional.ofNullable(own);
     }
 
-    /** How many branches the transaction has already, as far as names tell: those that came to nothing count too. */
+    /**
+     * Estimates from the branch ids how many branches the transaction already has, including those that left no work.
+     */
     public synchronized int before() {
         return branches.size() + names.before();
     }
 
-    /** Has {@code opening} run whenever a branch or a call begins, by whoever begins it. */
+    /** Sets an action that runs on the opening thread whenever a branch or a call is opened. */
     public synchronized void whenOpening(Runnable action) {
         opening = action;
     }
 
-    /** How often something has joined so far that a commit would keep, or was refused: it grows only. */
+    /** Counts the work so far that a commit would keep or that was refused. The count never decreases. */
     public synchronized int standing() {
         return standing;
     }
 
-    /** A local transaction was not let in with a statement: it is missed if it is rolled back, as if it had been. */
+    /**
+     * Records that a local transaction's statement was refused enlistment. If that transaction is rolled back, its work
+     * counts as missing, as if it had been enlisted.
+     */
     public synchronized void refused() {
         standing++;
     }
 
-    /** A name for a local transaction: the context's own branch first, then its children. */
+    /** Assigns a branch id to a local transaction: the context's own branch first, then its children. */
     public synchronized BranchId openLocal() {
         BranchId branch = open(() -> own != null && !branches.containsKey(own) ? own : names.next());
         locals.add(branch);
@@ -100,8 +106,9 @@ public final class BranchRegistry {
     }
 
     /**
-     * A name for a local transaction in one of several databases, which the name ends with: a request that comes twice and
-     * is routed differently is two branches, of which the caller lists the one that it heard of.
+     * Assigns a branch id to a local transaction in one of several databases. The id ends with the database tag, so a
+     * duplicated request that is routed to different databases yields two branches, and the caller lists only the one
+     * whose response it received.
      */
     public synchronized BranchId openLocalIn(String database) {
         BranchId branch = open(() -> own != null && !branches.containsKey(BranchNames.in(own, database))
@@ -112,14 +119,14 @@ public final class BranchRegistry {
     }
 
     /**
-     * By which the caller may have aborted this branch before it was there, as it could not know in which database it would be.
-     * Empty if this context alone has named it.
+     * Returns the untagged id that the caller assigned to this branch. The caller could not know the database, so it
+     * may have aborted the branch under that id before the branch existed. Empty if this context generated the id.
      */
     public Optional<BranchId> givenOut(BranchId branch, String database) {
         return own().filter(name -> branch.value().equals(name.value() + "." + database));
     }
 
-    /** A name for a call to another participant. */
+    /** Assigns a branch id to a call to another participant. */
     public synchronized BranchId openCall() {
         return open(names::next);
     }
@@ -157,15 +164,15 @@ public final class BranchRegistry {
         return new IllegalStateException(limit.detail());
     }
 
-    /** A local transaction voted, and nothing more is known of it. */
+    /** Records the vote of a local transaction about which nothing else is known. */
     public synchronized void voted(BranchId branch, Vote vote) {
         voted(branch, vote, LocalWork.UNKNOWN, "it could not be prepared");
     }
 
     /**
-     * A local transaction voted.
+     * Records the vote of a local transaction.
      *
-     * @param cause why it is refused, where it is
+     * @param cause the reason for the refusal; ignored for other votes
      */
     public synchronized void voted(BranchId branch, Vote vote, LocalWork work, String cause) {
         if (vote == Vote.REFUSED) {
@@ -177,7 +184,10 @@ public final class BranchRegistry {
         }
     }
 
-    /** A local transaction that has only read was given up. Nobody misses it, and it may outlive the global one. */
+    /**
+     * Records that a local transaction was abandoned after only reading. It does not count as missing work, and it may
+     * outlive the global transaction.
+     */
     public synchronized void leftAfterReading(BranchId branch) {
         if (!sealed) {
             voted(branch, Vote.READ_ONLY);
@@ -199,9 +209,9 @@ public final class BranchRegistry {
     }
 
     /**
-     * A local transaction ended, and its work stands in one that this instance holds open.
+     * Records that a local transaction ended and that its work is now part of a branch that this instance holds open.
      *
-     * @param holding name of the one that is held open: {@code branch} itself, or that of an earlier call
+     * @param holding id of the held branch: {@code branch} itself, or the id from an earlier call
      */
     public synchronized void joined(BranchId branch, BranchId holding, String instance, LocalWork work) {
         close(branch, new Joined());
@@ -211,9 +221,9 @@ public final class BranchRegistry {
     }
 
     /**
-     * What this process held open for this context has voted.
+     * Records the vote of a branch that this process held open for this context.
      *
-     * @param cause why it is refused, where it is
+     * @param cause the reason for the refusal; ignored for other votes
      */
     public synchronized void heldVoted(BranchId branch, Vote vote, @Nullable String cause) {
         held.voted(branch);
@@ -223,31 +233,31 @@ public final class BranchRegistry {
         }
     }
 
-    /** A local transaction was rolled back, and nothing more is known of it. */
+    /** Records the rollback of a local transaction about which nothing else is known. */
     public synchronized void rolledBack(BranchId branch) {
         rolledBack(branch, LocalWork.UNKNOWN);
     }
 
-    /** A local transaction was rolled back by the application: a success of the whole would be without its work. */
+    /** Records that the application rolled back a local transaction, so a global commit would lack its work. */
     public synchronized void rolledBack(BranchId branch, LocalWork work) {
         if (!sealed) {
             close(branch, work.mayBeMissed() ? new RolledBack() : Missing.rolledBack(work));
         }
     }
 
-    /** As {@link #rolledBack(BranchId, LocalWork)}, of one that may have ended before it was a branch. */
+    /** Like {@link #rolledBack(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
     public synchronized void rolledBack(LocalWork work) {
         if (!sealed && !work.mayBeMissed()) {
             missed.add(work);
         }
     }
 
-    /** Whether something was rolled back that later work may make good for. */
+    /** Whether there is rolled-back work that a later retry may still replace. */
     public synchronized boolean misses() {
         return !missed.isEmpty();
     }
 
-    /** A local transaction was committed that may have come to no branch. */
+    /** Records the commit of a local transaction that may not have become a branch. */
     public synchronized void succeeded(LocalWork work) {
         if (!sealed) {
             makesGoodFor(work);
@@ -259,9 +269,9 @@ public final class BranchRegistry {
     }
 
     /**
-     * A call answered, not with an error, with these branches.
+     * Records the branches that a successful response reported.
      *
-     * @throws IllegalArgumentException if one of them is neither the call's branch nor below it
+     * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
     public synchronized void answered(BranchId call, BranchesHeader header) {
         checkBelow(call, header);
@@ -288,9 +298,10 @@ public final class BranchRegistry {
     }
 
     /**
-     * A call answered with an error: it leaves nothing. Its branches are in no list of a commit, whatever they voted.
+     * Records an error response. The call contributes no work: its branches are left out of a commit, regardless of
+     * their votes.
      *
-     * @throws IllegalArgumentException if one of them is neither the call's branch nor below it
+     * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
     public synchronized void failed(BranchId call, BranchesHeader header) {
         checkBelow(call, header);
@@ -308,7 +319,7 @@ public final class BranchRegistry {
     private static void checkBelow(BranchId call, BranchesHeader header) {
         for (Entry entry : header.branches()) {
             String name = entry.branch().value();
-            // One that is held open keeps the name of the call that began it, which may be an earlier one.
+            // A held branch keeps the id of the call that began it, which may be an earlier call.
             boolean isBelow = name.equals(call.value()) || name.startsWith(call.value() + ".");
             if (entry.vote() != null && !isBelow) {
                 throw new IllegalArgumentException("branch " + name + " is not part of the call " + call);
@@ -316,7 +327,7 @@ public final class BranchRegistry {
         }
     }
 
-    /** A call ended without a usable answer. */
+    /** Records that a call ended without a usable response. */
     public synchronized void lost(BranchId call, @Nullable ParticipantName participant, String detail) {
         if (sealed) {
             return;
@@ -337,7 +348,7 @@ public final class BranchRegistry {
         }
     }
 
-    /** From now on the transaction can only abort; the first reason stays. */
+    /** Marks the transaction rollback-only. The first reason is kept. */
     public synchronized void setRollbackOnly(String reason, String detail) {
         setRollbackOnly(new AbortCause(reason, detail));
     }
@@ -364,34 +375,34 @@ public final class BranchRegistry {
         return Optional.ofNullable(fatalCause);
     }
 
-    /** What went wrong meanwhile, for people; said of work that is missing in the end. */
+    /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
     public synchronized void note(String problem) {
         note = problem;
     }
 
-    /** Why the transaction can only abort, if so. */
+    /** Returns the reason why the transaction is rollback-only, if it is. */
     public synchronized Optional<AbortCause> rollbackOnly() {
         return Optional.ofNullable(abortCause);
     }
 
-    /** Whether nothing can join any more. */
+    /** Whether the registry accepts no more work. */
     public synchronized boolean isSealed() {
         return sealed;
     }
 
-    /** Whether this branch was given to a call that has not ended. */
+    /** Whether this branch id belongs to a call that is still in flight. */
     public synchronized boolean isOpenCall(BranchId branch) {
         return branches.get(branch) instanceof Open && !locals.contains(branch);
     }
 
-    /** Whether nothing has joined so far. */
+    /** Whether no branch or call has been opened so far. */
     public synchronized boolean isEmpty() {
         return branches.isEmpty();
     }
 
     /**
-     * Nothing can join any more. What is still open can no longer vote, and makes the transaction abort; so does a local
-     * transaction whose work is missing, as nobody has made good for it.
+     * Closes the registry to further work. A branch that is still open can no longer vote and makes the transaction
+     * rollback-only. So does a local transaction whose work is missing and was not retried successfully.
      */
     public synchronized void seal() {
         if (list().exceedsBranchLimit()) {
@@ -416,14 +427,14 @@ public final class BranchRegistry {
         sealed = true;
     }
 
-    /** What a participant reports to its caller under an answer that is no error; seals the book. */
+    /** Seals the registry and returns the header that a participant sends to its caller in a successful response. */
     public synchronized BranchesHeader report() {
         seal();
         List<Entry> entries = list().entries();
         if (abortCause != null && own != null) {
             BranchId mine = own;
             entries.removeIf(entry -> entry.branch().equals(mine));
-            // Once only: a header has a bound.
+            // Only this entry carries the cause, because the header size is limited.
             String cause = branches.get(mine) instanceof Missing missing ? missing.describe(note) : abortCause.detail();
             entries.add(0, Entry.refused(mine, self, cause));
         } else if (list().hasUnlisted() && entries.stream().allMatch(entry -> entry.vote() == Vote.READ_ONLY)) {
@@ -432,7 +443,7 @@ public final class BranchRegistry {
         return new BranchesHeader(entries);
     }
 
-    /** The branches of this context's own that are prepared. */
+    /** Returns this context's local branches that are prepared. */
     public synchronized List<BranchId> prepared() {
         return locals.stream()
                 .filter(branch -> branches.get(branch) instanceof Voted voted && voted.vote() == Vote.PREPARED)
@@ -440,10 +451,11 @@ public final class BranchRegistry {
     }
 
     /**
-     * What a participant reports to its caller under an error: no vote that could be committed. Whatever may still be
-     * prepared is named as refused, so that an abort can tell it. Seals the book.
+     * Seals the registry and returns the header that a participant sends to its caller in an error response. The header
+     * has no vote that could be committed. Branches that may still be prepared are listed as refused, so that an abort
+     * reaches them.
      *
-     * @param gone of the context's own branches those that are rolled back for good
+     * @param gone the context's local branches that are definitely rolled back
      */
     public synchronized BranchesHeader reportFailure(Collection<BranchId> gone) {
         seal();
@@ -462,13 +474,13 @@ public final class BranchRegistry {
         }
     }
 
-    /** How the initiator ends the transaction; seals the book. */
+    /** Seals the registry and determines how the initiator completes the transaction. */
     public synchronized Conclusion conclusion() {
         seal();
         return list().conclusion(abortCause);
     }
 
-    /** Every branch that may have been prepared, as far as its participant is known; those of failed calls last. */
+    /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */
     public synchronized List<BranchRequest> toAbort() {
         return list().toAbort();
     }

@@ -3,18 +3,19 @@ package dev.concordat.participant.internal.branch;
 import dev.concordat.protocol.BranchRequest;
 import java.util.List;
 
-/** How the initiator ends its transaction, by what its book holds. */
+/** The way the initiator completes its transaction, derived from its {@link BranchRegistry}. */
 public sealed interface Conclusion {
 
     /**
-     * Nothing that counts is prepared anywhere: there is no outcome to decide (protocol.md: What one transaction costs).
+     * No branch that a commit would include is prepared, so there is no outcome to decide (protocol.md: What one
+     * transaction costs).
      *
-     * @param leftOut branches of failed calls, which need not wait for their time to be up if they are told of an abort
-     * @param unnamed whether there may be more of them, which learn of the abort by their inquiries
+     * @param leftOut branches of failed calls; sending them an abort saves them from waiting for their timeout
+     * @param unnamed whether there may be more such branches, which learn of the abort through their inquiries
      */
     record Nothing(List<BranchRequest> leftOut, boolean unnamed) implements Conclusion {
 
-        /** Of a transaction that knows all branches of its failed calls. */
+        /** Creates the conclusion of a transaction that knows all branches of its failed calls. */
         public Nothing(List<BranchRequest> leftOut) {
             this(leftOut, false);
         }
@@ -24,7 +25,7 @@ public sealed interface Conclusion {
         }
     }
 
-    /** Ask for a commit with these branches. */
+    /** Request a commit with these branches. */
     record Commit(List<BranchRequest> branches) implements Conclusion {
         public Commit {
             branches = List.copyOf(branches);
@@ -32,10 +33,10 @@ public sealed interface Conclusion {
     }
 
     /**
-     * Abort.
+     * Abort the transaction.
      *
-     * @param branches that may have been prepared, as far as their participants are known
-     * @param mustBeTold whether some branch may have been prepared at all, known by name or not
+     * @param branches the branches that may be prepared and whose participants are known
+     * @param mustBeTold whether any branch may be prepared, including one whose id is unknown
      */
     record Abort(AbortCause cause, List<BranchRequest> branches, boolean mustBeTold) implements Conclusion {
         public Abort {

@@ -9,47 +9,47 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A local transaction that is held open for several calls of one global transaction: who works in it now, and whether it
- * can still vote. Calls work in it one after the other; one that was made inside of another works inside of that one.
- * Whatever ends it ends it for good, so that nothing is prepared twice and nothing comes in behind the vote. Pure but
- * for its own fields; not thread-safe.
+ * State machine of a local transaction that is held open for several calls of one global transaction. It tracks which
+ * calls are active and whether the transaction can still vote. Calls run one at a time, except that a nested call runs
+ * inside the call that made it. Every way of ending is final, so the transaction is never prepared twice and no work
+ * joins after the vote. Pure apart from its own fields; not thread-safe.
  */
 public final class Conversation {
 
-    /** What becomes of a call that wants to work in it. */
+    /** The result of a call's attempt to enter the conversation. */
     public sealed interface Admission {
 
-        /** It works in it, until {@link #leave}. */
+        /** The call is active until {@link #leave}. */
         record Entered() implements Admission {}
 
-        /** Another call is at work; to be tried again when that has left. */
+        /** Another call is active; try again after it has left. */
         record Wait() implements Admission {}
 
-        /** Never. */
+        /** The call can never enter. */
         record Refused(String reason) implements Admission {}
     }
 
-    /** What is to be done when the vote is asked for. */
+    /** The action to take when the vote is requested. */
     public sealed interface Asked {
 
-        /** Prepare it, then {@link #voted}. */
+        /** Prepare the transaction, then call {@link #voted}. */
         record Prepare() implements Asked {}
 
-        /** Roll back what is left of it, then {@link #voted} with a refusal. */
+        /** Roll back the remaining work, then call {@link #voted} with a refusal. */
         record RollBack(String reason) implements Asked {}
 
-        /** It has voted before. */
+        /** The transaction has already voted. */
         record Voted(Vote vote) implements Asked {}
     }
 
     /**
-     * Who works in it.
+     * A call that works in the conversation.
      *
-     * @param call the branch that the caller gave to the call; absent: the initiator itself
+     * @param call the branch id that the caller assigned to the call; null for the initiator itself
      */
     public record Worker(@Nullable BranchId call) {
 
-        /** Whether {@code inner} was made, at whatever distance, by this one. */
+        /** Whether {@code inner} is a direct or indirect nested call of this one. */
         boolean contains(Worker inner) {
             if (call == null) {
                 return inner.call != null;
@@ -64,7 +64,7 @@ public final class Conversation {
     private @Nullable String over;
     private @Nullable Vote vote;
 
-    /** A call wants to work in it. */
+    /** Tries to admit a call to the conversation. */
     public Admission enter(Worker worker) {
         if (over != null) {
             return new Admission.Refused(over);
@@ -76,7 +76,7 @@ public final class Conversation {
             return new Admission.Wait();
         }
         if (worker.call() != null && kept.contains(worker)) {
-            // Which of the two executions its caller hears of, nobody here knows.
+            // It is unknown here which of the two executions' responses the caller receives.
             rollbackOnly = "call " + worker.call() + " was delivered twice";
             return new Admission.Refused(rollbackOnly);
         }
@@ -85,10 +85,10 @@ public final class Conversation {
     }
 
     /**
-     * It has ended.
+     * Records that a call has ended.
      *
-     * @param keeps whether its work stays in it; otherwise it has been undone
-     * @throws IllegalStateException if it has not entered
+     * @param keeps whether the call's work is kept; false if it has been undone
+     * @throws IllegalStateException if the call has not entered
      */
     public void leave(Worker worker, boolean keeps) {
         if (!inside.contains(worker)) {
@@ -102,24 +102,24 @@ public final class Conversation {
         }
     }
 
-    /** Whether this one is at work in it. */
+    /** Whether this call is active in the conversation. */
     public boolean isInside(Worker worker) {
         return inside.contains(worker);
     }
 
-    /** Whether nobody else is at work inside of this one. */
+    /** Whether this call is active and has no active nested call. */
     public boolean isInnermost(Worker worker) {
         return worker.equals(inside.peekLast());
     }
 
-    /** From now on it can only be rolled back; the first reason stays. */
+    /** Marks the transaction rollback-only. The first reason is kept. */
     public void setRollbackOnly(String reason) {
         if (rollbackOnly == null) {
             rollbackOnly = reason;
         }
     }
 
-    /** The vote is asked for. From now on nobody comes in any more. */
+    /** Handles a request for the vote. No call can enter afterwards. */
     public Asked ask() {
         if (vote != null) {
             return new Asked.Voted(vote);
@@ -135,7 +135,7 @@ public final class Conversation {
         return inside.isEmpty() ? new Asked.Prepare() : new Asked.RollBack("a call was still running in it");
     }
 
-    /** This is the vote, now and whenever it is asked for again. */
+    /** Records the vote, which is also returned for every repeated request. */
     public void voted(Vote given) {
         if (vote != null && vote != given) {
             throw new IllegalStateException("it has voted " + vote + " before");
@@ -143,7 +143,7 @@ public final class Conversation {
         vote = given;
     }
 
-    /** It ends without having been asked. True the first time: it is to be rolled back then. */
+    /** Ends the conversation without a vote. Returns true if it was still open; the caller must then roll it back. */
     public boolean end(String reason) {
         if (over != null) {
             return false;
@@ -152,7 +152,7 @@ public final class Conversation {
         return true;
     }
 
-    /** Why nobody comes in any more; null while it is open. */
+    /** Returns the reason why no more calls can enter; null while the conversation is open. */
     public @Nullable String over() {
         return over;
     }

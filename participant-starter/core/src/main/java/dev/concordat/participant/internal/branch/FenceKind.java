@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.branch;
 
-/** What a visible fence row proves. */
+/** The kind of a fence row, which proves the branch's outcome once the row is visible. */
 public enum FenceKind {
-    /** The branch is committed here. */
+    /** The branch is committed in this database. */
     WORK,
-    /** The branch is aborted here, and late work of it fails. */
+    /** The branch is aborted in this database, and any late work for it fails. */
     TOMBSTONE
 }

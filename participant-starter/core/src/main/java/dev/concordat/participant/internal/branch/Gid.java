@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Name of a prepared transaction in the database, unique in the whole database server: a fixed prefix, the cluster, the
- * branch, the participant and how long the branch may wait. The last part is here because the fence row of a prepared
- * branch is invisible, and a restart must not lose it.
+ * The name of a prepared transaction, unique within the database server. It consists of a fixed prefix, the cluster,
+ * the branch, the participant and the timeout. The timeout is part of the name because it must survive a restart, and
+ * the fence row of a prepared branch is not visible.
  *
- * @param timeout after it has been prepared for so long the branch counts as expired
+ * @param timeout time after PREPARE at which the branch counts as expired
  */
 public record Gid(Owner owner, BranchKey key, Duration timeout) {
 
@@ -25,7 +25,7 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
     private static final String SCHEME = "concordat";
     private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9_-]{1,63}");
 
-    /** What {@link #MAX_LENGTH} leaves for cluster id and participant when all other parts are longest. */
+    /** The characters of {@link #MAX_LENGTH} left for cluster id and participant when all other parts are longest. */
     private static final int MAX_OWNER_LENGTH = 116;
 
     public Gid {
@@ -34,7 +34,7 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         }
     }
 
-    /** Whose prepared transaction it is; nobody else's is ever touched. */
+    /** The cluster and participant that own a prepared transaction. A service never touches those of another owner. */
     public record Owner(String cluster, ParticipantName participant) {
         public Owner {
             if (!CLUSTER.matcher(cluster).matches()) {
@@ -47,22 +47,22 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         }
     }
 
-    /** What every name of this cluster begins with. */
+    /** Returns the prefix shared by all gids of this cluster. */
     public static String prefix(Owner owner) {
         return SCHEME + ":" + owner.cluster() + ":";
     }
 
-    /** What the name of this branch begins with, whatever its timeout. */
+    /** Returns the prefix of this branch's gid, which omits the timeout. */
     public static String prefix(Owner owner, BranchKey key) {
         return prefix(owner) + key.transaction() + ":" + key.branch() + ":" + owner.participant() + ":";
     }
 
-    /** The name itself: letters, digits and {@code -_.:} only, so that it can stand in a literal. */
+    /** Returns the gid as text. It has only letters, digits and {@code -_.:}, so it is safe in an SQL literal. */
     public String format() {
         return prefix(owner, key) + timeout.toMillis();
     }
 
-    /** The branch that a name stands for, whoever's it is; empty if it is no name of a branch. */
+    /** Extracts the branch from a gid of any owner; empty if the text is not a branch's gid. */
     public static Optional<BranchKey> branchOf(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != PARTS || !parts[0].equals(SCHEME)) {
@@ -75,13 +75,13 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         }
     }
 
-    /** Whose it seems to be: the name of a participant; the empty string for what is none of ours. */
+    /** Extracts the participant name without validation; the empty string if the text is not a Concordat gid. */
     static String participantOf(String text) {
         String[] parts = text.split(":", -1);
         return parts.length == PARTS && parts[0].equals(SCHEME) ? parts[4] : "";
     }
 
-    /** Reads a name; empty if it is not ours. */
+    /** Parses a gid; empty if it is malformed or does not belong to {@code owner}. */
     public static Optional<Gid> parse(Owner owner, String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != PARTS

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Which branches of a transaction are held open, and by whom, as far as one context has heard. Many calls work in one of
- * them, and nothing can take the work of a single one out again: what speaks for that makes the transaction abort. Not
- * thread-safe.
+ * Tracks the held branches that one context knows of, and the instances that hold them. Many calls share a held branch,
+ * and the work of a single call cannot be removed afterwards, so a report that would require this aborts the
+ * transaction. Not thread-safe.
  */
 final class HeldBranches {
 
@@ -34,16 +34,16 @@ final class HeldBranches {
     private final Map<BranchId, Holder> leftOut = new LinkedHashMap<>();
     private final Set<BranchId> here = new LinkedHashSet<>();
 
-    /** Work of this context stands in it, by this very instance. */
+    /** Records that work of this context is in a branch that this instance holds. */
     Optional<AbortCause> joined(BranchId branch, ParticipantName self, String instance) {
-        // If a call that was made before named it, that call's work is older than what can be undone here.
+        // If an earlier call reported the branch, that call's work precedes the work that can be undone here.
         if (!held.containsKey(branch)) {
             here.add(branch);
         }
         return heard(Entry.held(branch, self, instance));
     }
 
-    /** A call that succeeded has named it. */
+    /** Records a held branch that a successful call reported. */
     Optional<AbortCause> heard(Entry entry) {
         Holder now = holder(entry);
         Holder before = held.putIfAbsent(entry.branch(), now);
@@ -58,7 +58,7 @@ final class HeldBranches {
                                 + " and " + entry));
     }
 
-    /** A call that failed has named it: what began with that call is left out. */
+    /** Records a held branch that a failed call reported. A branch that began with that call is left out. */
     Optional<AbortCause> failed(Entry entry) {
         leftOut.put(entry.branch(), holder(entry));
         return held.containsKey(entry.branch()) ? Optional.of(failedWorkInside(entry)) : Optional.empty();
@@ -75,7 +75,7 @@ final class HeldBranches {
                         + " is held open for several calls, and the work of a failed call cannot be removed from it");
     }
 
-    /** It has voted, and is held open no more. */
+    /** Records that the branch has voted and is no longer held open. */
     void voted(BranchId branch) {
         held.remove(branch);
     }
@@ -88,14 +88,14 @@ final class HeldBranches {
         return held.size();
     }
 
-    /** As told under an answer that is no error. */
+    /** Returns the entries for a successful response. */
     List<Entry> entries() {
         List<Entry> entries = new ArrayList<>();
         held.forEach((branch, holder) -> entries.add(holder.entry(branch)));
         return entries;
     }
 
-    /** As told under an error: what this context did itself is undone, what its calls did is not. */
+    /** Returns the entries for an error response: this context's own work is undone, but that of its calls is not. */
     List<Entry> leftBehind() {
         Map<BranchId, Holder> all = new LinkedHashMap<>(held);
         all.putAll(leftOut);
@@ -105,14 +105,14 @@ final class HeldBranches {
         return entries;
     }
 
-    /** To be asked for their votes. */
+    /** Returns the held branches whose votes must be requested. */
     List<BranchRequest> requests() {
         List<BranchRequest> requests = new ArrayList<>();
         held.forEach((branch, holder) -> requests.add(holder.request(branch)));
         return requests;
     }
 
-    /** To be told of an abort, whatever becomes of the rest. */
+    /** Returns the held branches that must be aborted, regardless of the transaction's outcome. */
     List<BranchRequest> leftOut() {
         List<BranchRequest> requests = new ArrayList<>();
         leftOut.forEach((branch, holder) -> {

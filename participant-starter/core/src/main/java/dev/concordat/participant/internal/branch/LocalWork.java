@@ -1,23 +1,23 @@
 package dev.concordat.participant.internal.branch;
 
 /**
- * What is known of a local transaction when it ends.
+ * Describes a local transaction at the time it ends.
  *
- * @param definition names the code that it ran: the method that is transactional, or the place that asked for it. Work
- *     of the same definition that succeeds later makes good for work that was rolled back, as after a retry
- * @param mayBeMissed whether somebody has said that the global transaction can do without it
+ * @param definition identifies the code that ran: the transactional method, or the call site that began the
+ *     transaction. Later successful work with the same definition counts as a retry and replaces rolled-back work
+ * @param mayBeMissed whether the application has declared that the global transaction can commit without this work
  */
 public record LocalWork(String definition, boolean mayBeMissed) {
 
-    /** Nothing is known: nothing makes good for it. */
+    /** Unidentified work, which no retry can replace. */
     public static final LocalWork UNKNOWN = new LocalWork("", false);
 
-    /** Whether {@code later} is another attempt at the same. */
+    /** Whether {@code later} is another attempt at the same work. */
     boolean isRepeatedBy(LocalWork later) {
         return !definition.isEmpty() && definition.equals(later.definition);
     }
 
-    /** For people. */
+    /** Returns a description for error messages. */
     String describe() {
         return definition.isEmpty() ? "a local transaction" : "the local transaction of " + definition;
     }

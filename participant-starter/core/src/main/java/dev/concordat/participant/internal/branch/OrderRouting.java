@@ -14,8 +14,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where an order goes when it is not known in which of several databases its branch is. Each is heard first, and one that
- * is out of reach says nothing: neither that the branch is there, nor that it is not (R6). Pure.
+ * Routes an order whose branch may be in any of several databases. Every database is queried first. An unreachable one
+ * proves neither that it has the branch nor that it does not (R6). Pure.
  */
 public final class OrderRouting {
 
@@ -24,26 +24,26 @@ public final class OrderRouting {
 
     private OrderRouting() {}
 
-    /** What is to be done. */
+    /** The routing decision. */
     public sealed interface Course {
 
-        /** The database of this position has the branch: the order goes there, and nowhere else. */
+        /** The database at this position has the branch; send the order only there. */
         record To(int position) implements Course {}
 
-        /** No database has it, and late work of it could come in any: the order goes to all of them. */
+        /** No database has the branch, but late work could arrive in any of them; send the order to all. */
         record ToEach() implements Course {}
 
-        /** Nothing is to be done but to answer. */
+        /** Return this result without sending the order to any database. */
         record Answered(BranchAction.Answer answer) implements Course {}
 
-        /** Nothing may be concluded now: the order must come again. */
+        /** No conclusion is possible now; the order must be retried. */
         record NotNow(String reason) implements Course {}
     }
 
     /**
-     * The course of an order to commit, or of a question for a vote. An abort needs no looking: it goes to all of them.
+     * Routes a commit or prepare order by the evidence. An abort needs no evidence and goes to all databases.
      *
-     * @param found what each database says of the branch; empty for one that is out of reach
+     * @param found each database's evidence about the branch; empty for an unreachable database
      */
     public static Course course(Order order, List<Optional<BranchEvidence>> found) {
         if (order == Order.ABORT) {
@@ -69,7 +69,9 @@ public final class OrderRouting {
         return order == Order.COMMIT ? new Course.Answered(missing(found)) : new Course.ToEach();
     }
 
-    /** Whether the branch is prepared or committed there. A tombstone in one database says nothing of the others. */
+    /**
+     * Whether the branch is prepared or committed there. A tombstone in one database proves nothing about the others.
+     */
     private static boolean isHere(BranchEvidence evidence) {
         return evidence instanceof Prepared
                 || evidence instanceof Foreign
@@ -86,10 +88,10 @@ public final class OrderRouting {
     }
 
     /**
-     * One answer for all of them.
+     * Combines the results of all databases into one.
      *
-     * @param answers of each database; null for one that is out of reach
-     * @return null if there is none to a question for a vote
+     * @param answers the result of each database; null for an unreachable database
+     * @return null if a prepare order has no conclusive vote
      */
     public static BranchAction.@Nullable Answer together(Order order, List<BranchAction.@Nullable Answer> answers) {
         BranchAction.Answer decisive = null;
@@ -113,7 +115,7 @@ public final class OrderRouting {
         };
     }
 
-    /** What a database answers that holds nothing of the branch any more. */
+    /** Whether this is the result of a database that no longer holds any work of the branch. */
     private static boolean isEmptyHanded(BranchAction.Answer answer) {
         return answer.result() == AbortResult.DONE || answer.result() == Vote.REFUSED;
     }

@@ -9,47 +9,48 @@ import dev.concordat.protocol.CommitResult;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One order about one branch on its way to the answer: looks, moves and looks again as {@link BranchMachine} says. What
- * came of a step goes in, the next step comes out. Pure but for its own fields; not thread-safe.
+ * Plans the execution of one order for one branch: read the evidence, act as {@link BranchMachine} directs, and read
+ * again until there is a result. Each method takes the result of a step and returns the next step. Pure apart from its
+ * own fields; not thread-safe.
  */
 public final class PhaseTwoPlan {
 
     private static final int MAX_MOVES = 4;
     private static final Step BUSY = new Step.Busy("the branch is still active");
 
-    /** What is to be done next. */
+    /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Look for the branch's prepared transaction, then {@link PhaseTwoPlan#found}. */
+        /** Query the branch's prepared transaction, then call {@link PhaseTwoPlan#found}. */
         record FindPrepared() implements Step {}
 
         /**
-         * Look at the visible fence row, then {@link PhaseTwoPlan#fenced}. It comes after the prepared transactions, so that
-         * one that is committed in between is seen here.
+         * Query the visible fence row, then call {@link PhaseTwoPlan#fenced}. This step follows the query for the
+         * prepared transaction, so it detects a branch that commits in between.
          */
         record FindFence() implements Step {}
 
         /**
-         * Do this, then {@link PhaseTwoPlan#performed}.
+         * Execute this action, then call {@link PhaseTwoPlan#performed}.
          *
          * @param gid name of the prepared transaction; empty for a tombstone
          */
         record Perform(BranchAction move, String gid) implements Step {}
 
-        /** Over: this is the answer. */
+        /** Final step: return this result. */
         record Answered(BranchAction.Answer answer) implements Step {}
 
-        /** Over: nothing can be done now, and the order must come again. */
+        /** Final step: no action is possible now, and the order must be retried. */
         record Busy(String why) implements Step {}
     }
 
-    /** What came of a move. */
+    /** The result of executing an action. */
     public enum Effect {
-        /** It was done. */
+        /** The action succeeded. */
         DONE,
-        /** Overtaken by somebody else; what that means, the evidence tells. */
+        /** Another session acted first; the evidence shows the resulting state. */
         OVERTAKEN,
-        /** Somebody else is at it. */
+        /** Another session is currently working on the branch. */
         BUSY
     }
 
@@ -60,7 +61,7 @@ public final class PhaseTwoPlan {
     private boolean withdrawn;
     private int looks;
 
-    /** With the name of the prepared transaction where it is remembered, which saves looking for it to commit it. */
+    /** Creates a plan. {@code remembered} is the cached gid, if any, which saves the lookup before a commit. */
     public PhaseTwoPlan(Order order, @Nullable String remembered) {
         this(order, remembered, false);
     }
@@ -72,15 +73,15 @@ public final class PhaseTwoPlan {
     }
 
     /**
-     * The abort of what this very execution has prepared, of a branch that nobody has listed yet. A request that was
-     * sent twice may run twice at once, and the other execution can prepare the branch as soon as this one has let go
-     * of its name: what is prepared then is not ours, and may be committed.
+     * Creates a plan that aborts only the work prepared by this execution, for a branch that is not yet in any branch
+     * list. A duplicated request may run twice concurrently, and the other execution can prepare the branch as soon as
+     * this one has released the gid. That prepared transaction belongs to the other execution and may be committed.
      */
     public static PhaseTwoPlan withdrawal(@Nullable String remembered) {
         return new PhaseTwoPlan(Order.ABORT, remembered, true);
     }
 
-    /** The first step. */
+    /** Returns the first step. */
     public Step start() {
         if (remembered != null && once) {
             return new Step.Perform(new BranchAction.RollBackPrepared(), remembered);
@@ -97,17 +98,17 @@ public final class PhaseTwoPlan {
         return looks > MAX_MOVES ? BUSY : new Step.FindPrepared();
     }
 
-    /** The name of the prepared transaction, or null if there is none. */
+    /** Continues with the gid of the prepared transaction, or null if there is none. */
     public Step found(@Nullable String gid) {
         return gid == null ? new Step.FindFence() : follow(new Prepared(), gid);
     }
 
-    /** It is prepared, but belongs to {@code owner}, which this service as {@code self} may not act for. */
+    /** Continues after finding a prepared transaction of {@code owner}, which the role {@code self} may not finish. */
     public Step foundForeign(String owner, String self) {
         return follow(new BranchEvidence.Foreign(owner, self), "");
     }
 
-    /** What the visible row says, or null if there is none. */
+    /** Continues with the kind of the visible fence row, or null if there is none. */
     public Step fenced(@Nullable FenceKind kind) {
         return follow(kind == null ? new Nothing() : new Fenced(kind), "");
     }
@@ -131,7 +132,7 @@ public final class PhaseTwoPlan {
         throw new IllegalStateException("no such move: " + move);
     }
 
-    /** What came of the move. */
+    /** Continues with the result of the action. */
     public Step performed(Effect effect) {
         if (once && effect != Effect.BUSY) {
             withdrawn = true;

@@ -6,43 +6,46 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of one local transaction that is a branch, on its way to its vote: what wrote nothing is committed, anything
- * else is prepared, and only what is known to be prepared votes yes (S4). What came of a step goes in, the next step comes
- * out. Pure but for its own fields; not thread-safe.
+ * Plans how a branch's local transaction ends and votes. A transaction without writes is committed, and any other is
+ * prepared. The branch votes yes only if it is known to be prepared (S4). Each method takes the result of a step and
+ * returns the next step. Pure apart from its own fields; not thread-safe.
  */
 public final class PreparePlan {
 
-    /** What is to be done next. A step that failed goes to {@link PreparePlan#failed}. */
+    /** The next step for the runner to execute. If a step fails, call {@link PreparePlan#failed}. */
     public sealed interface Step {
 
-        /** Look whether the local transaction has written anything, then {@link PreparePlan#looked}. */
+        /** Check whether the local transaction has written anything, then call {@link PreparePlan#looked}. */
         record LookForWrites() implements Step {}
 
-        /** Commit what has only read, then {@link PreparePlan#committed}. */
+        /** Commit the transaction, which has only read, then call {@link PreparePlan#committed}. */
         record CommitReadOnly() implements Step {}
 
-        /** Prepare it under this name, then {@link PreparePlan#prepared}. */
+        /** Prepare the transaction under this gid, then call {@link PreparePlan#prepared}. */
         record Prepare(Gid gid) implements Step {}
 
-        /** The answer was lost: look, over another connection, whether it is prepared, then {@link PreparePlan#found}. */
+        /**
+         * The response to PREPARE was lost. Check on another connection whether the transaction is prepared, then call
+         * {@link PreparePlan#found}.
+         */
         record FindPrepared(Gid gid) implements Step {}
 
-        /** Roll back what may be left of it, then {@link PreparePlan#rolledBack}, whether that went well or not. */
+        /** Roll back any remaining work, then call {@link PreparePlan#rolledBack}, even if the rollback failed. */
         record RollBack(Cause cause) implements Step {}
 
         /**
-         * Over: this is the vote.
+         * Final step: return this vote.
          *
-         * @param gid name of what is prepared; null unless the vote says so
+         * @param gid name of the prepared transaction; null unless the vote is {@code prepared}
          */
         record Voted(Vote vote, @Nullable Gid gid) implements Step {}
     }
 
-    /** Why a branch is refused. */
+    /** The reason why a branch is refused. */
     public enum Cause {
-        /** Its time was up before it was prepared. */
+        /** The transaction timed out before the branch was prepared. */
         TIME_IS_UP,
-        /** The last step that failed. */
+        /** A step failed; the most recent failure is the cause. */
         FAILURE
     }
 
@@ -51,18 +54,17 @@ public final class PreparePlan {
     private @Nullable Gid asked;
     private boolean sought;
 
-    /** The end of this branch. */
     public PreparePlan(Gid.Owner owner, BranchKey key) {
         this.owner = owner;
         this.key = key;
     }
 
-    /** The first step. */
+    /** Returns the first step. */
     public Step start() {
         return new Step.LookForWrites();
     }
 
-    /** Whether it has written, and what is left until the deadline, never negative. */
+    /** Continues with the result of the write check and the time left until the deadline, which is never negative. */
     public Step looked(boolean written, Duration timeLeft) {
         if (!written) {
             return new Step.CommitReadOnly();
@@ -74,20 +76,20 @@ public final class PreparePlan {
         return new Step.Prepare(asked);
     }
 
-    /** There was nothing to decide about. */
+    /** Continues after the read-only commit; the branch needs no decision. */
     public Step committed() {
         return new Step.Voted(Vote.READ_ONLY, null);
     }
 
-    /** The database says that it is prepared. */
+    /** Continues after the database has confirmed PREPARE. */
     public Step prepared() {
         return new Step.Voted(Vote.PREPARED, asked);
     }
 
     /**
-     * A step failed.
+     * Continues after a failed step.
      *
-     * @param mayHaveHappened whether the statement may have been carried out nevertheless
+     * @param mayHaveHappened whether the statement may have been executed despite the failure
      */
     public Step failed(boolean mayHaveHappened) {
         if (asked == null || sought || !mayHaveHappened) {
@@ -97,12 +99,15 @@ public final class PreparePlan {
         return new Step.FindPrepared(asked);
     }
 
-    /** Whether it is prepared. What is not may be on its way still: it is refused, and will be told the abort. */
+    /**
+     * Continues with the result of the lookup. If the branch was not found, its PREPARE may still be in flight: it is
+     * refused and will receive the abort.
+     */
     public Step found(boolean prepared) {
         return prepared ? prepared() : new Step.RollBack(Cause.FAILURE);
     }
 
-    /** Nothing will be made of it here. */
+    /** Continues after the rollback; the branch is refused. */
     public Step rolledBack() {
         return new Step.Voted(Vote.REFUSED, null);
     }

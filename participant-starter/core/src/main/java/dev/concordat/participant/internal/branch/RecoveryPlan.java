@@ -20,17 +20,17 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One round of asking the coordinators about branches that wait: about which, in which calls, and what an answer orders.
- * Without an answer nothing is ordered, however long that takes (R8). What came of a step goes in, the next step comes
- * out. Pure but for its own fields; not thread-safe.
+ * Plans one round of inquiries about in-doubt branches: which branches to include, how to batch them, and which orders
+ * follow from the response. Without a response no order is issued, however long that takes (R8). Each method takes the
+ * result of a step and returns the next step. Pure apart from its own fields; not thread-safe.
  */
 public final class RecoveryPlan {
 
     /**
      * A prepared branch that waits for the decision.
      *
-     * @param age since it was prepared, by the database's clock
-     * @param timeout after which it counts as expired
+     * @param age time since PREPARE, by the database's clock
+     * @param timeout age after which the branch counts as expired
      */
     public record Waiting(BranchKey branch, Duration age, Duration timeout) {
 
@@ -41,23 +41,25 @@ public final class RecoveryPlan {
     }
 
     /**
-     * What bounds a round.
+     * The limits of a round.
      *
-     * @param grace younger branches are not asked about, since they get their outcome pushed
-     * @param mostInquiries of one call
+     * @param grace minimum age for an inquiry; younger branches are expected to receive their order
+     * @param mostInquiries maximum number of inquiries per request
      */
     public record Bounds(Duration grace, int mostInquiries) {}
 
-    /** What is to be done next. */
+    /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Ask a coordinator, then {@link RecoveryPlan#answered} or {@link RecoveryPlan#unanswered}. */
+        /** Send the inquiries, then call {@link RecoveryPlan#answered} or {@link RecoveryPlan#unanswered}. */
         record Ask(List<Inquiry> inquiries) implements Step {}
 
-        /** Carry out the order on these, then {@link RecoveryPlan#carriedOut}, whatever came of it. */
+        /**
+         * Execute the order for these branches, then call {@link RecoveryPlan#carriedOut}, regardless of the result.
+         */
         record CarryOut(Order order, List<BranchKey> branches) implements Step {}
 
-        /** Over, until the next round. */
+        /** Final step: the round is complete. */
         record Over() implements Step {}
     }
 
@@ -67,11 +69,12 @@ public final class RecoveryPlan {
     private List<Waiting> asked = List.of();
 
     /**
-     * A round over what the database has prepared now.
+     * Creates a round for the branches that are currently prepared in the database.
      *
-     * @param self who asks: the answer is about its branches, and not about another participant's of the same names
-     * @param since what has been seen waiting in the rounds before; takes this one in
-     * @param nanos of this process's monotonic clock
+     * @param self the inquiring participant, so that the response is not about another participant's branches with the
+     *     same ids
+     * @param since when earlier rounds first saw each branch; updated with this round
+     * @param nanos current reading of this process's monotonic clock
      */
     public RecoveryPlan(
             ParticipantName self, Collection<Waiting> found, WaitingSince since, long nanos, Bounds bounds) {
@@ -86,7 +89,7 @@ public final class RecoveryPlan {
         }
     }
 
-    /** The first step. */
+    /** Returns the first step. */
     public Step start() {
         return next();
     }
@@ -111,9 +114,9 @@ public final class RecoveryPlan {
     }
 
     /**
-     * A coordinator answered. What was not asked orders nothing, nor does what is pending.
+     * Continues with a coordinator's response. Outcomes that are pending or were not requested produce no order.
      *
-     * @throws IllegalArgumentException if the answer is malformed: then nothing of it is ordered, and the round is over
+     * @throws IllegalArgumentException if the response is malformed; no part of it is then executed, and the round ends
      */
     public Step answered(List<BranchOutcome> outcomes) {
         Set<BranchKey> about = new LinkedHashSet<>();
@@ -139,12 +142,12 @@ public final class RecoveryPlan {
         };
     }
 
-    /** No coordinator answered; these wait for the next round. */
+    /** Continues after no coordinator responded; the branches wait for the next round. */
     public Step unanswered() {
         return next();
     }
 
-    /** It was tried; what was not done is asked about again in the next round. */
+    /** Continues after an attempt to execute an order; unfinished branches are included in the next round. */
     public Step carriedOut() {
         return next();
     }

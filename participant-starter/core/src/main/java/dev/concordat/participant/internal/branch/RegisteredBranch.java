@@ -5,17 +5,21 @@ import dev.concordat.protocol.Vote;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** What the one who gave out a branch id knows of the branch. Moves go from {@link Open} to one of the others only. */
+/**
+ * The state of a branch as known to the context that assigned its id. The only transitions are from {@link Open} to one
+ * of the other states.
+ */
 sealed interface RegisteredBranch {
 
     /**
-     * Who may have it prepared, and so must hear of an abort; empty where that is nobody, or nobody knows who.
+     * Returns the participant that may have prepared the branch and must therefore receive an abort. Empty if there is
+     * none or it is unknown.
      *
-     * @param self who keeps the book
+     * @param self the participant that owns the registry
      */
     Optional<ParticipantName> mayBePreparedAt(ParticipantName self);
 
-    /** Given out, not ended. */
+    /** A branch whose id is assigned and that has not ended. */
     record Open() implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
@@ -23,7 +27,7 @@ sealed interface RegisteredBranch {
         }
     }
 
-    /** It voted. */
+    /** A branch that has voted. */
     record Voted(ParticipantName participant, Vote vote) implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
@@ -32,10 +36,10 @@ sealed interface RegisteredBranch {
     }
 
     /**
-     * A local transaction whose work is not there, and would be missed: it was rolled back, or could not be prepared.
+     * A local transaction whose work is required but missing, because it was rolled back or could not be prepared.
      *
-     * @param reason in a word
-     * @param mayBePrepared whether it may have been prepared nevertheless, so that it must be told of an abort
+     * @param reason short reason code
+     * @param mayBePrepared whether it may have been prepared nevertheless, so that it must receive an abort
      */
     record Missing(LocalWork work, String reason, String cause, boolean mayBePrepared) implements RegisteredBranch {
         @Override
@@ -43,12 +47,12 @@ sealed interface RegisteredBranch {
             return mayBePrepared ? Optional.of(self) : Optional.empty();
         }
 
-        /** By the application. */
+        /** Creates the state for work that the application rolled back. */
         static Missing rolledBack(LocalWork work) {
             return new Missing(work, "rolled-back", work.describe() + " was rolled back", false);
         }
 
-        /** For people; {@code note} is what else went wrong meanwhile. */
+        /** Returns the text for the abort message; {@code note} is another problem that occurred in the meantime. */
         String describe(@Nullable String note) {
             String whole = cause + (note == null ? "" : " (" + note + ")");
             return "rolled-back".equals(reason)
@@ -60,7 +64,7 @@ sealed interface RegisteredBranch {
         }
     }
 
-    /** A local transaction that was rolled back, and nobody misses it. */
+    /** A local transaction that was rolled back and whose work is not required. */
     record RolledBack() implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
@@ -68,7 +72,7 @@ sealed interface RegisteredBranch {
         }
     }
 
-    /** A local transaction whose work stands in one that is held open, under its own name or another. */
+    /** A local transaction whose work is part of a held branch, which has the same id or another one. */
     record Joined() implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
@@ -76,7 +80,7 @@ sealed interface RegisteredBranch {
         }
     }
 
-    /** A call that answered and whose branches stand in the book under their own names. */
+    /** A call that has returned and whose branches are registered under their own ids. */
     record Answered() implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {
@@ -85,8 +89,8 @@ sealed interface RegisteredBranch {
     }
 
     /**
-     * It belongs to a call that failed, or to work that was done again: it is in no list of a commit, and so ends by
-     * its participant's own inquiry at the latest. An abort names it.
+     * A branch of a failed call, or of work that was retried. A commit never lists it, so it ends through its
+     * participant's inquiry at the latest. An abort lists it.
      */
     record LeftOut(ParticipantName participant) implements RegisteredBranch {
         @Override
@@ -95,7 +99,7 @@ sealed interface RegisteredBranch {
         }
     }
 
-    /** A call that ended without a usable answer: whether something was prepared is not known. */
+    /** A call that ended without a usable response, so it is unknown whether it prepared any work. */
     record Lost(@Nullable ParticipantName participant) implements RegisteredBranch {
         @Override
         public Optional<ParticipantName> mayBePreparedAt(ParticipantName self) {

@@ -8,24 +8,28 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which branches may begin on a database server, whose slots for prepared transactions are few, and shared by services that
- * know nothing of each other. A branch claims a slot before its work begins, and has it until nothing of it is prepared. What
- * others hold is learnt from looks at the server, and from a PREPARE that found no slot: it knows better than any look.
+ * Admission control for the prepared-transaction slots of one database server. The slots are few, and shared by
+ * services that do not know of each other. A branch claims a slot before its work begins and keeps it until it has no
+ * prepared transaction. The usage of other services is estimated from scans of the server, and from a PREPARE that
+ * found no slot, which overrides any scan.
  *
- * <p>Later branches of a transaction go before first ones: a transaction that has a slot already, and waits for another, keeps
- * the first one from everybody. Pure but for its own fields; not thread-safe.
+ * <p>A transaction's later branches have priority over first branches, because a transaction that holds one slot while
+ * it waits for another blocks that slot for all others. Pure apart from its own fields; not thread-safe.
  */
 public final class SlotClaims {
 
-    /** Of the slots, this part is kept back from first branches, and the same part of that part from second ones. */
+    /**
+     * As a right shift: the fraction of slots withheld from first branches. The same fraction of that is withheld from
+     * second branches.
+     */
     private static final int BITS_KEPT_BACK = 2;
 
     private static final int UNKNOWN = -1;
 
-    /** A branch that waits so many times longer than those that were committed lately has lost its caller. */
+    /** A branch that waits this many times longer than recently committed ones is assumed to have lost its caller. */
     private static final int TOO_LONG = 4;
 
-    /** So many times longer than those that were rolled back since the last commit: it may be commits that have become slow. */
+    /** The factor for the waits of branches rolled back since the last commit, in case commits have become slow. */
     private static final int LONGER = 2;
 
     private final int reserve;
@@ -36,10 +40,10 @@ public final class SlotClaims {
     private int working;
     private int slots = UNKNOWN;
 
-    /** What others are likely to hold: the most that they had lately. */
+    /** Estimated number of slots that others hold: their recent maximum. */
     private int others;
 
-    /** What they held at the last look of any kind. */
+    /** Number of slots that others held at the last scan, regular or extra. */
     private int othersNow;
 
     private int sharers = 1;
@@ -53,14 +57,14 @@ public final class SlotClaims {
     private int endings;
     private int endingsOfOwn;
 
-    /** When it was prepared: after which look, and by the caller's clock. */
+    /** When a branch was prepared: the number of the preceding scan, and the reading of the caller's clock. */
     private record Since(long look, long nanos) {}
 
     /**
-     * For one server.
+     * Creates the claims for one server.
      *
-     * @param reserve slots that are left alone
-     * @param patience how long, at least, a prepared branch may wait for its decision while slots are short
+     * @param reserve number of slots that are never claimed
+     * @param patience minimum time that a prepared branch may wait for its decision while slots are scarce
      */
     public SlotClaims(int reserve, Duration patience) {
         this.reserve = reserve;
@@ -68,9 +72,9 @@ public final class SlotClaims {
     }
 
     /**
-     * Whether a branch may claim a slot now. Before the first look there is nothing to judge by.
+     * Whether a branch may claim a slot now. Before the first scan the number of slots is unknown and sets no limit.
      *
-     * @param before how many branches its transaction has already, as far as is known
+     * @param before known number of branches that its transaction already has
      */
     public boolean mayBegin(int before) {
         boolean may = isRoom(before);
@@ -78,7 +82,7 @@ public final class SlotClaims {
         return may;
     }
 
-    /** Whether a new transaction would find a slot, for people who look on. */
+    /** Whether a new transaction would get a slot. Has no side effects, for monitoring. */
     public boolean admits() {
         return isRoom(0);
     }
@@ -87,16 +91,23 @@ public final class SlotClaims {
         return !full && (slots == UNKNOWN || held() < share(before));
     }
 
-    /** What others leave, or an equal part: who came first sees that it is taken, and gives way. */
+    /**
+     * Returns this instance's share: the slots that others leave free, or an equal part if that is more. The service
+     * that came first then sees those slots in use and backs off.
+     */
     private int share(int before) {
         int keptBack = slots >> Math.min(Integer.SIZE - 1, BITS_KEPT_BACK * (before + 1));
         int room = slots - reserve - keptBack;
         int claimed = before > 0 ? room / sharers : Math.min(room / sharers, freeForFirstBranches(keptBack));
-        // One at least, however many there are: who has none would never learn that some come free.
+        // At least one, however many services share the server: a service without a slot would never notice that slots
+        // become free.
         return room <= 0 ? 0 : Math.max(room - others, Math.max(1, claimed));
     }
 
-    /** What lost callers have left does not give way: beside it, first branches leave half of what is kept back to their later ones. */
+    /**
+     * Branches left by lost callers do not back off. Of the remaining slots, first branches therefore leave half of the
+     * withheld amount to later branches.
+     */
     private int freeForFirstBranches(int keptBack) {
         int free = slots - reserve - othersNow;
         return free - Math.min(keptBack, free) / 2;
@@ -106,25 +117,25 @@ public final class SlotClaims {
         return working + prepared.size();
     }
 
-    /** A branch has claimed a slot. */
+    /** Records that a branch has claimed a slot. */
     public void begins() {
         working++;
     }
 
-    /** It has ended, and nothing is prepared. */
+    /** Records that a branch has ended without a prepared transaction. */
     public void endsUnprepared() {
         working--;
     }
 
-    /** PREPARE is on its way, under this name. */
+    /** Records that a PREPARE with this gid is in flight. */
     public void prepares(String gid) {
         preparing.add(gid);
     }
 
     /**
-     * It is prepared; or was, if the decision was quicker than the answer.
+     * Records that PREPARE succeeded. The branch may already be finished if the decision overtook the response.
      *
-     * @param nanos of a monotonic clock, the same as at its {@linkplain #ended end}
+     * @param nanos reading of the monotonic clock that is also passed to {@link #ended}
      */
     public void isPrepared(String gid, long nanos) {
         working--;
@@ -133,7 +144,10 @@ public final class SlotClaims {
         }
     }
 
-    /** PREPARE found no slot: all that are not ours are somebody else's. {@link #endsUnprepared} follows. */
+    /**
+     * Records that PREPARE found no slot, so others hold all slots that this instance does not. A call of {@link
+     * #endsUnprepared} follows.
+     */
     public void foundNone(String gid) {
         preparing.remove(gid);
         full = true;
@@ -142,12 +156,12 @@ public final class SlotClaims {
         others = Math.max(others, othersNow);
     }
 
-    /** PREPARE failed for another reason. {@link #endsUnprepared} follows. */
+    /** Records that PREPARE failed for another reason. A call of {@link #endsUnprepared} follows. */
     public void isNotPrepared(String gid) {
         preparing.remove(gid);
     }
 
-    /** This service has committed or rolled back what was prepared, by whichever instance of it. */
+    /** Records the commit or rollback of a transaction that any instance of this service prepared. */
     public void ended(String gid, boolean committed, long nanos) {
         Since since = prepared.remove(gid);
         boolean wasPreparing = preparing.remove(gid);
@@ -170,7 +184,7 @@ public final class SlotClaims {
         full = false;
     }
 
-    /** What is prepared is about to be read; false if that is being done already, and one look is enough. */
+    /** Records the start of a scan of prepared transactions; false if one is already running, which is sufficient. */
     public boolean lookBegins() {
         if (looking) {
             return false;
@@ -180,23 +194,23 @@ public final class SlotClaims {
         return true;
     }
 
-    /** It could not be read. */
+    /** Records that the scan failed. */
     public void lookFailed() {
         looking = false;
         endedMeanwhile.clear();
     }
 
     /**
-     * What was read, of all databases of the server: once in a while, whatever happens.
+     * Records the result of a regular scan, which runs periodically and covers all databases of the server.
      *
-     * @param most slots that there are
-     * @param gids names of all that is prepared, whoever's it is
+     * @param most total number of slots
+     * @param gids names of all prepared transactions, of any owner
      */
     public void looked(int most, Collection<String> gids) {
         int foreign = learn(most, gids);
-        // A look is one moment: what others took a moment ago they are likely to take again.
+        // A scan is only a snapshot: others are likely to use again the slots that they used a moment ago.
         others = Math.max(foreign, (others + foreign) / 2);
-        // Half of it is forgotten in 22 looks.
+        // Decays with a half-life of 22 scans.
         pace -= pace / 32;
         endings /= 2;
         endingsOfOwn /= 2;
@@ -205,25 +219,27 @@ public final class SlotClaims {
     }
 
     /**
-     * What was read in between, as branches wait: what another instance of this service has ended is not known otherwise, and
-     * with two of them that is every other one. Forgets nothing of what is only likely.
+     * Records the result of an extra scan, which runs while branches wait for a slot. Only a scan reveals the branches
+     * that another instance of this service has finished; with two instances, that is half of them. Does not decay the
+     * estimates.
      */
     public void glanced(int most, Collection<String> gids) {
         others = Math.max(others, learn(most, gids));
     }
 
     /**
-     * How many instances this service has, which its names do not tell: each is told of decisions in its turn, whichever has
-     * prepared the branch. One where nothing was ended yet.
+     * Estimates the number of instances of this service, which the gids do not reveal. The instances receive orders in
+     * turn, regardless of which one prepared the branch. Returns 1 if no branch has been finished yet.
      */
     private int instances() {
         return endingsOfOwn == 0 ? 1 : Math.round((float) endings / endingsOfOwn);
     }
 
-    /** The result is how many are others'. */
+    /** Applies the result of a scan and returns the number of slots that others hold. */
     private int learn(int most, Collection<String> gids) {
         Set<String> seen = new LinkedHashSet<>(gids);
-        // Finished by another instance, or by hand. What was prepared since the look began may be missing in it.
+        // Drop branches that another instance or an operator finished. Those prepared since the scan began may be
+        // missing from its result.
         prepared.entrySet().removeIf(one -> one.getValue().look() < looks && !seen.contains(one.getKey()));
         Set<String> owners = new LinkedHashSet<>();
         int foreign = 0;
@@ -242,20 +258,21 @@ public final class SlotClaims {
         return foreign;
     }
 
-    /** Whether nobody holds or wants anything, as far as is known: the next look would hardly tell more than the last one. */
+    /** Whether no slot is known to be held or wanted, so that the next scan is unlikely to find a change. */
     public boolean isQuiet() {
         return slots != UNKNOWN && held() + preparing.size() + others == 0 && !isShort();
     }
 
-    /** Whether a branch had to wait, or was refused, since the look before the last one. */
+    /** Whether a branch had to wait or was refused since the second-to-last scan. */
     public boolean isShort() {
         return full || wanting || wantedBefore;
     }
 
     /**
-     * How long a branch that was prepared here waits for its decision before it counts as expired. While slots are short that is less than
-     * {@code usually}, but much longer than commits have taken lately: whoever is only slow is not to lose its transaction. Each
-     * time in vain makes it longer, until the next commit.
+     * Returns how long a branch prepared by this instance waits for its decision before it counts as expired. While
+     * slots are scarce, this is less than {@code usually} but much longer than recent commits took, so that a caller
+     * that is merely slow keeps its transaction. Each wait that ends in a rollback lengthens the timeout, until the
+     * next commit.
      */
     public Duration timeout(Duration usually) {
         if (!isShort()) {

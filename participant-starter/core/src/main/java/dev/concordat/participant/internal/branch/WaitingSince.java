@@ -7,22 +7,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Since when branches have been seen waiting, by this process's monotonic clock. The database's clock tells the age of a
- * prepared transaction, and outlives a restart of the process; but one that was set back would make every branch young
- * again, and nobody would ask about it for as long as it was set back. Pure but for its own fields; not thread-safe.
+ * Tracks when each in-doubt branch was first seen, by this process's monotonic clock. The database's clock gives the
+ * age of a prepared transaction and survives a restart of the process. But if that clock were set back, every branch
+ * would look new, and its inquiry would be delayed by the same amount. Pure apart from its own fields; not thread-safe.
  */
 public final class WaitingSince {
 
     private Map<BranchKey, Long> seen = new LinkedHashMap<>();
 
-    /** These wait now, and no others any more. */
+    /** Records the branches that are waiting now, and drops all others. */
     public void look(Collection<BranchKey> waiting, long nanos) {
         Map<BranchKey, Long> still = new LinkedHashMap<>();
         waiting.forEach(key -> still.put(key, seen.getOrDefault(key, nanos)));
         seen = still;
     }
 
-    /** How long the branch has waited: as long as the database says, or as it has been seen here, if that is longer. */
+    /** Returns how long the branch has waited: the greater of the database's value and the time observed here. */
     public Duration age(BranchKey branch, Duration byDatabase, long nanos) {
         Duration here = Duration.ofNanos(nanos - seen.getOrDefault(branch, nanos));
         return here.compareTo(byDatabase) > 0 ? here : byDatabase;

@@ -1,6 +1,6 @@
 /**
- * The pure part of a participant: names of branches, what a scope has collected, and what the evidence allows to
- * answer. No Spring, I/O, clock or randomness.
+ * The participant's pure rules: branch ids, the branch registry, and the plans for voting, phase two and recovery. Uses
+ * no Spring, I/O, clock or randomness.
  */
 @NullMarked
 package dev.concordat.participant.internal.branch;

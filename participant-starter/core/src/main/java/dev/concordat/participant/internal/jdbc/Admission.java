@@ -3,11 +3,14 @@ package dev.concordat.participant.internal.jdbc;
 import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
-/** Says whether another branch can be prepared, and ended. Cheap: it is asked for each branch. Thread-safe. */
+/**
+ * Decides whether a new branch could be prepared and finished. Implementations are thread-safe and must be cheap,
+ * because the check runs for every branch.
+ */
 @FunctionalInterface
 public interface Admission {
 
-    /** Why no branch of the transaction may begin now, with what to do about it; null if one may. */
+    /** Returns the reason why no branch of the transaction may begin now, with a remedy; null if one may. */
     @Nullable
     String refusal(TransactionId transaction);
 }

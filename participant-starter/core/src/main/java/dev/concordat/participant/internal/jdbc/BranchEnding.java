@@ -12,7 +12,10 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** How the transaction of a branch comes to its vote, step by step as {@link PreparePlan} says. Used once. */
+/**
+ * Ends a branch's database transaction and produces its vote, by executing the steps of a {@link PreparePlan}. Each
+ * instance is used once.
+ */
 final class BranchEnding {
 
     private final BranchTransaction transaction;
@@ -23,13 +26,13 @@ final class BranchEnding {
     private @Nullable Exception problem;
 
     /**
-     * What is known of its work without a question.
+     * The facts about the transaction's work that are known without querying the server.
      *
-     * @param written whether the server has counted rows that were written; false proves nothing
-     * @param mayNotify whether something in it may have notified
+     * @param written whether the server has reported written rows; false proves nothing
+     * @param mayNotify whether a statement may have sent a notification
      * @param executed whether a statement was executed
      * @param begun whether the database must have a transaction open
-     * @param seemsToRead whether all texts are plain queries; a function in them may write nevertheless
+     * @param seemsToRead whether all statements are plain queries; a function that they call may still write
      */
     record Traces(boolean written, boolean mayNotify, boolean executed, boolean begun, boolean seemsToRead) {}
 
@@ -41,9 +44,10 @@ final class BranchEnding {
     }
 
     /**
-     * Ends it: plainly if it wrote nothing, else by preparing it. On any failure it is rolled back and refused.
+     * Commits the transaction if it wrote nothing, and otherwise prepares it. On any failure it is rolled back and
+     * refused.
      *
-     * @param timeLeft until the deadline, never negative
+     * @param timeLeft time until the deadline, never negative
      */
     BranchTransaction.Ended vote(Connection connection, Duration timeLeft) {
         PreparePlan plan = new PreparePlan(settings.owner(), transaction.key());
@@ -94,7 +98,7 @@ final class BranchEnding {
         throw new IllegalStateException("no such step: " + step);
     }
 
-    /** The caller may have aborted the branch by the name that it gave out, not knowing in which database it would be. */
+    /** The caller cannot know the branch's database, so it may have aborted the branch under the untagged id. */
     private void refuseLateWork() {
         BranchKey givenOut = transaction.givenOut();
         if (givenOut != null && transaction.resource().isAborted(givenOut)) {
@@ -128,7 +132,7 @@ final class BranchEnding {
         }
     }
 
-    /** What puts phase two's role back. */
+    /** Returns the SQL that switches back to the role of phase two. */
     private String role() throws SQLException {
         DriverView driver = transaction.driver();
         return transaction.resource().owners().roleFor(driver.login()).sql(driver.setting("session_authorization"));
@@ -163,8 +167,9 @@ final class BranchEnding {
     }
 
     /**
-     * A notification takes no transaction id, and a commit would deliver it before the decision. PREPARE refuses what has
-     * notified; what has only read is then rolled back, which makes no difference.
+     * Verifies that the transaction has sent no notification. A notification assigns no transaction id, and a commit
+     * would deliver it before the decision. PREPARE rejects a transaction that has notified. One that has only read is
+     * rolled back after this trial, which has no effect.
      */
     private void proveSilent(Connection connection, Duration timeLeft) throws SQLException {
         refuseOnReplica();
@@ -189,7 +194,7 @@ final class BranchEnding {
             problem = thrown;
         }
         try {
-            // Otherwise the caller's clean-up (auto-commit back on) would commit what is left of it.
+            // Otherwise the caller's cleanup, which turns auto-commit back on, would commit the remaining work.
             connection.rollback();
         } catch (SQLException e) {
             thrown.addSuppressed(e);

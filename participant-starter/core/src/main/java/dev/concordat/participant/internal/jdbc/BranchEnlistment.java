@@ -13,7 +13,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
-/** What the connections of one DataSource need to know to enlist. Thread-safe. */
+/**
+ * Enlists the local transactions of one DataSource as branches, and holds the state that its connections share.
+ * Thread-safe.
+ */
 public final class BranchEnlistment {
 
     private final Supplier<BranchSettings> settings;
@@ -23,13 +26,13 @@ public final class BranchEnlistment {
     private final IndependentPackages independentPackages;
     private final SqlTexts texts = new SqlTexts();
 
-    /** The suppliers are asked only when a branch begins: DataSources are made before everything else. */
+    /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
     public BranchEnlistment(
             Supplier<BranchSettings> settings, Supplier<Databases> databases, Supplier<DeferredCallbacks> callbacks) {
         this(settings, databases, callbacks, OutsideWrites::allowed);
     }
 
-    /** {@code outside} says what becomes of writes outside of any global transaction. */
+    /** Also takes the policy for writes outside any global transaction. */
     public BranchEnlistment(
             Supplier<BranchSettings> settings,
             Supplier<Databases> databases,
@@ -38,7 +41,7 @@ public final class BranchEnlistment {
         this(settings, databases, callbacks, outside, IndependentPackages.DEFAULTS);
     }
 
-    /** The same, with the packages whose transactions are never branches. */
+    /** Also takes the packages whose transactions are never branches. */
     public BranchEnlistment(
             Supplier<BranchSettings> settings,
             Supplier<Databases> databases,
@@ -60,17 +63,19 @@ public final class BranchEnlistment {
         return outside.get();
     }
 
-    /** Whether local transactions of this scope may stay open, on a connection that others have used before. */
+    /** Whether local transactions of this scope may be held open, on a connection that other calls have used before. */
     boolean mayHold(BranchScope scope) {
         return scope.prepare() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
     }
 
-    /** Whether a text sets something that would go along with a connection that is held open, or stay behind. */
+    /** Whether the SQL changes session state, which would leak into a held connection or stay behind on this one. */
     boolean setsSession(BranchScope scope, String sql) {
         return mayHold(scope) && texts.traits(sql).setsSession();
     }
 
-    /** {@code connection} is what the application has; a held transaction that is there already has one of its own. */
+    /**
+     * Opens a branch on the application's {@code connection}, unless it joins a held transaction, which has its own.
+     */
     LocalBranch newBranch(BranchScope scope, Connection connection, DriverView driver, OwnConnection own)
             throws SQLException {
         try {
@@ -96,7 +101,7 @@ public final class BranchEnlistment {
         boolean joins = mayHold(scope) && held.holds(scope.transaction());
         SlotGate.Slot slot = readOnly || joins ? SlotGate.none() : claim(scope, home);
         try {
-            // What only reads, and has nothing to read of its own transaction, need not keep a connection.
+            // A read-only transaction with no earlier held work to read does not need to hold a connection.
             if (joins || (mayHold(scope) && !readOnly)) {
                 return held.begin(scope, home.tag(), own, founded -> {
                     BranchId name = BranchTransaction.open(scope.book(), home.tag());
@@ -121,7 +126,10 @@ public final class BranchEnlistment {
                         scope.timeLeft());
     }
 
-    /** Nothing is begun that phase two could not finish: it would stay prepared, whatever is decided. */
+    /**
+     * Finds the connection's database. Refuses a branch that phase two could not finish, because it would stay prepared
+     * regardless of the decision.
+     */
     private Home.At home(BranchScope scope, Connection connection) throws SQLException {
         Home home = databases.get().homeOf(connection);
         if (home instanceof Home.At at) {
@@ -132,12 +140,12 @@ public final class BranchEnlistment {
         throw new BranchRefusedException(scope.transaction(), reason, null);
     }
 
-    /** Whether statements outside of a local transaction are kept from writing. */
+    /** Whether statements outside a local transaction are prevented from writing. */
     boolean closesAutoCommit() {
         return !settings.get().allowAutoCommitWrites();
     }
 
-    /** Refuses what would take effect at once although the server calls it reading. */
+    /** Rejects statements that would take effect immediately although the server allows them in read-only mode. */
     void checkAutoCommit(BranchScope scope, @Nullable String sql) {
         if (sql == null || !closesAutoCommit()) {
             return;

@@ -17,14 +17,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the database that a branch is in, where its name does not say so, by {@link OrderRouting}. */
+/** Uses {@link OrderRouting} to find the database of a branch whose id does not identify it. */
 final class BranchSearch {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchSearch.class);
 
     private BranchSearch() {}
 
-    /** One for each database: of several roles in it, the one that owns what is prepared. */
+    /**
+     * Selects one entry per database. Of several roles in one database, it prefers the prepared transaction's owner.
+     */
     static List<ParticipatingDatabase> onePerDatabase(List<ParticipatingDatabase> all, BranchKey key) {
         Map<Object, List<ParticipatingDatabase>> byDatabase = new LinkedHashMap<>();
         all.forEach(database -> byDatabase
@@ -52,7 +54,10 @@ final class BranchSearch {
         return roles.get(0);
     }
 
-    /** Carries out an order in whichever of them the branch is; {@code elsewhere}: it may be in none of them. */
+    /**
+     * Executes an order in the candidate database that has the branch. {@code elsewhere} means that the branch may be
+     * in none of the candidates.
+     */
     static BranchAnswer carryOut(
             Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean elsewhere) {
         List<Optional<BranchEvidence>> found = new ArrayList<>();

@@ -5,17 +5,17 @@ import dev.concordat.protocol.PrepareMode;
 import java.time.Duration;
 
 /**
- * How local transactions become branches.
+ * Settings that control how local transactions become branches.
  *
  * @param owner cluster and participant
- * @param lockTimeout longest wait for a lock inside a branch, where the session sets none itself; zero: for ever
- * @param allowAutoCommitWrites whether writes outside a local transaction pass, although they are committed at once
- * @param prepare when they are prepared, if the initiator does not ask for more
+ * @param lockTimeout maximum lock wait inside a branch, unless the session sets its own; zero means no limit
+ * @param allowAutoCommitWrites whether writes outside a local transaction are allowed, although they commit immediately
+ * @param prepare when local transactions are prepared, unless the initiator requests a conversation
  */
 public record BranchSettings(
         Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites, PrepareMode prepare) {
 
-    /** Prepared as they end. */
+    /** Creates settings that prepare each local transaction when it ends. */
     public BranchSettings(Gid.Owner owner, Duration lockTimeout, boolean allowAutoCommitWrites) {
         this(owner, lockTimeout, allowAutoCommitWrites, PrepareMode.ON_RETURN);
     }

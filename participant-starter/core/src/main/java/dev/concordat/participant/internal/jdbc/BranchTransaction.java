@@ -18,14 +18,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transaction of the database that is a branch, from its first statement, before which nothing of ours is sent, to its
- * vote. Of the thread that works in it, one at a time.
+ * Tracks the database transaction of a branch from its first statement to its vote. The starter sends no SQL of its own
+ * before that statement. Used by one thread at a time: the one that works in the transaction.
  */
 final class BranchTransaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchTransaction.class);
 
-    /** More are not worth it to be looked at. */
+    /** Tracking more distinct queries is not worth the cost. */
     private static final int MAX_QUERIES = 20;
 
     private final BranchKey key;
@@ -49,15 +49,19 @@ final class BranchTransaction {
     private final Set<String> queries = new HashSet<>();
 
     /**
-     * How it ended.
+     * The result of ending the transaction.
      *
-     * @param gid name of what is prepared; null unless the vote says so
-     * @param problem what went wrong on the way, if something did
-     * @param elsewhere whether it was ended by SQL, so that nobody knows what became of it
+     * @param gid name of the prepared transaction; null unless the vote is {@code prepared}
+     * @param problem the failure that occurred while ending it, if any
+     * @param elsewhere whether it was ended by SQL, so that its outcome is unknown
      */
     record Ended(Vote vote, @Nullable Gid gid, @Nullable Exception problem, boolean elsewhere) {}
 
-    /** @param name that {@link #open} gave it in this scope */
+    /**
+     * Starts tracking a transaction.
+     *
+     * @param name the id that {@link #open} assigned in this scope
+     */
     BranchTransaction(
             BranchScope scope,
             BranchId name,
@@ -92,7 +96,7 @@ final class BranchTransaction {
         slot.isTaken();
     }
 
-    /** A name for the local transaction that begins in this scope. */
+    /** Assigns a branch id to the local transaction that begins in this scope. */
     static BranchId open(BranchRegistry book, @Nullable String tag) {
         return tag == null ? book.openLocal() : book.openLocalIn(tag);
     }
@@ -101,7 +105,9 @@ final class BranchTransaction {
         return key;
     }
 
-    /** As which the caller knows it, who could not know in which database it would be; null if nobody had a name before. */
+    /**
+     * Returns the key without the database tag, by which the caller knows the branch; null if no caller assigned one.
+     */
     @Nullable
     BranchKey givenOut() {
         return givenOut;
@@ -120,12 +126,12 @@ final class BranchTransaction {
         return resource;
     }
 
-    /** What is known of a text. */
+    /** Returns the traits of an SQL text. */
     SqlTraits traits(String sql) {
         return texts.traits(sql);
     }
 
-    /** This text is about to be executed; null if nobody knows what. */
+    /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
     void uses(@Nullable String sql) {
         if (sql == null) {
             seemsToRead = false;
@@ -156,23 +162,23 @@ final class BranchTransaction {
         wasOpen |= driver.state() == DriverView.State.OPEN || driver.state() == DriverView.State.FAILED;
     }
 
-    /** Whether its transaction was open and is no more. */
+    /** Whether the database transaction was open and has since ended. */
     boolean isGone() {
         return wasOpen && driver.state() == DriverView.State.IDLE;
     }
 
-    /** The driver's own connection was handed out: what happens on it is not seen. */
+    /** Records that the driver's connection was unwrapped, so statements on it cannot be observed. */
     void isPassedBy() {
         passedBy = true;
         waiting.passedBy();
     }
 
-    /** The server has counted rows that were written, so that there is no need to ask. */
+    /** Records that the server reported written rows, which saves the query for writes. */
     void hasWritten() {
         written = true;
     }
 
-    /** Whether it has written, or may have notified, without a question to the server. */
+    /** Whether the transaction is known to have written or may have notified, without querying the server. */
     boolean isKnownToDoMore() {
         return written || mayNotify;
     }
@@ -182,33 +188,39 @@ final class BranchTransaction {
                 written, mayNotify, executed, wasOpen || passedBy, seemsToRead && !mayNotify && !passedBy);
     }
 
-    /** It seemed to read, and has written: its queries are not taken for readers again. */
+    /**
+     * Records that the transaction wrote although it seemed to only read. Its queries are no longer assumed to be
+     * read-only.
+     */
     void hasWrittenUnseen() {
         texts.haveWritten(queries);
     }
 
-    /** The statement that bounds what PREPARE may wait for. */
+    /** Returns the statement that limits the lock wait of PREPARE. */
     String waitBound() {
         return mayBound || passedBy ? GuardedPrepare.boundUnlessSet(usualBound) : GuardedPrepare.bound(usualBound);
     }
 
-    /** What to throw for a statement that failed. */
+    /** Returns the exception to throw for a failed statement. */
     Exception explains(SQLException e) {
         return waiting.explains(e);
     }
 
-    /** Nothing more is done in it. */
+    /** Stops monitoring the transaction and releases its slot, as no more work follows. */
     void isOver() {
         resource.watch().remove(waiting);
         slot.isOver();
     }
 
-    /** It is about to be rolled back, and is still there to be looked at: whether it met rows of its own transaction. */
+    /**
+     * Describes a conflict with rows of another branch of the same global transaction, if any. Call it just before the
+     * rollback, while the locks can still be inspected.
+     */
     Optional<String> overlap() {
         try {
             return resource.overlap(key, backend).map(LockInspector.Overlap::explanation);
         } catch (RuntimeException e) {
-            // It is only for a better message.
+            // The check only improves an error message.
             LOG.debug(
                     "Could not determine whether a branch conflicted with"
                             + " another branch's rows, transaction={}, branch={}",
@@ -220,9 +232,10 @@ final class BranchTransaction {
     }
 
     /**
-     * Ends it: plainly if it wrote nothing, else by preparing it. On any failure it is rolled back and refused.
+     * Commits the transaction if it wrote nothing, and otherwise prepares it. On any failure it is rolled back and
+     * refused.
      *
-     * @param timeLeft until the deadline, never negative
+     * @param timeLeft time until the deadline, never negative
      */
     Ended end(Connection connection, Duration timeLeft) {
         resource.watch().remove(waiting);

@@ -15,10 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the statements of branches that wait in vain: for what another branch of the same transaction has prepared, which
- * no deadlock detection sees, or longer than a branch may. It bounds the waiting from outside instead of by a setting of
- * the session, which would cost a round trip, would be undone by a savepoint, and would stay behind in the pool. One
- * thread, which is there only while branches are in work and asks only about slow ones. Thread-safe.
+ * Watchdog that cancels a branch's statement if it exceeds the lock timeout, or waits for a lock of a prepared branch
+ * of the same transaction, which no deadlock detection sees. The timeout is enforced from outside because a session
+ * setting would cost a round trip, be undone by a rollback to a savepoint, and stay on the pooled connection. A single
+ * thread runs only while branches are active, and queries the server only about slow statements. Thread-safe.
  */
 final class BranchWatch {
 
@@ -34,7 +34,7 @@ final class BranchWatch {
     private volatile boolean running;
     private boolean complained;
 
-    /** {@code nowAndThen} runs on the watch's thread at each tick, and must not block. */
+    /** {@code nowAndThen} runs on the watchdog thread at each tick, and must not block. */
     BranchWatch(LockInspector looks, Runnable nowAndThen) {
         this(looks, nowAndThen, ConcurrentHashMap.newKeySet(), task -> new Thread(task, "concordat-branch-watch"));
     }
@@ -76,7 +76,7 @@ final class BranchWatch {
                 nowAndThen.run();
                 complained = false;
             } catch (Throwable e) {
-                // Whatever it was: without the watch, branches would wait for ever.
+                // Survive any failure: without the watchdog, branches would wait forever.
                 complain(e);
             }
         }
@@ -89,9 +89,9 @@ final class BranchWatch {
         complained = true;
     }
 
-    /** Whether the thread that asks has nothing left to do. */
+    /** Marks the watchdog as stopped if no branch is active; returns whether the calling thread may exit. */
     synchronized boolean endIfIdle() {
-        // In this order: a branch that is added meanwhile either starts the watch anew, or is seen here.
+        // The order matters: a branch that is added concurrently either restarts the watchdog or is seen here.
         running = false;
         if (!branches.isEmpty()) {
             running = true;

@@ -1,17 +1,18 @@
 package dev.concordat.participant.internal.jdbc;
 
 /**
- * What the server said of itself and of the session when it was asked first, before any business statement of a branch.
+ * The server and session properties of a connection, queried before the first business statement of a branch.
  *
- * @param database which database the connection has reached
- * @param name of that database, for people
- * @param sessionUser who logged in
- * @param role as whom the session works: another one where the pool's initialisation SQL has set it
- * @param superuser whether that role may finish whatever anybody has prepared
- * @param lockTimeout longest wait for a lock that the session sets itself, as PostgreSQL writes it; {@code 0}: for ever
- * @param standby whether the server only follows another one: nothing can be prepared or finished there
- * @param backend the server's process for this session
- * @param pooled whether a pooler stands between: it has told the driver of another process than the server does
+ * @param database the database that the connection has reached
+ * @param name name of that database, for messages
+ * @param sessionUser the login role
+ * @param role the session's current role; differs from the login if the pool's initialisation SQL has set it
+ * @param superuser whether that role may finish the prepared transactions of any role
+ * @param lockTimeout the session's own lock timeout, in PostgreSQL's format; {@code 0} means no limit
+ * @param standby whether the server is a standby, where nothing can be prepared or finished
+ * @param backend id of the server process for this session
+ * @param pooled whether a connection pooler is in between, detected by a process id that differs between driver and
+ *     server
  */
 public record ConnectionMetadata(
         DatabaseIdentity database,
@@ -24,12 +25,12 @@ public record ConnectionMetadata(
         int backend,
         boolean pooled) {
 
-    /** Whether both prepare as one role, given that each goes back to the role that phase two works as. */
+    /** Whether both sessions prepare as the same role, once each has switched back to the role of phase two. */
     boolean isSameOnceTheRoleIsPutBack(ConnectionMetadata other) {
         return role.equals(other.role) || sessionUser.equals(other.sessionUser);
     }
 
-    /** Whether both work in the same place as the same roles. */
+    /** Whether both sessions use the same database with the same roles. */
     boolean worksAs(ConnectionMetadata other) {
         return database.equals(other.database)
                 && sessionUser.equals(other.sessionUser)
@@ -37,7 +38,7 @@ public record ConnectionMetadata(
                 && superuser == other.superuser;
     }
 
-    /** Whether the session bounds its waiting for locks itself. */
+    /** Whether the session has its own lock timeout. */
     boolean boundsWaits() {
         return !"0".equals(lockTimeout);
     }

@@ -13,13 +13,13 @@ import org.postgresql.core.TransactionState;
 import org.springframework.util.ClassUtils;
 
 /**
- * Asks each physical connection once where it has got to and as whom: one query for the life of a connection, and none
- * for a branch. Where no transaction is open the query opens none either, so that it takes no snapshot that the business
- * statements would see. Thread-safe.
+ * Caches the database and role of each physical connection, at the cost of one query per connection and none per
+ * branch. If no transaction is open, the query does not open one, so it takes no snapshot that the business statements
+ * would see. Thread-safe.
  *
- * <p>A server is identified by the system identifier that {@code initdb} gave it, which its physical copies share, and by
- * its start time in microseconds: no two servers share that, and no connection outlives it. Where
- * {@code pg_control_system()} is not allowed, the start time takes the place of the system identifier.
+ * <p>A server is identified by the system identifier that {@code initdb} gave it, which its physical copies share, and
+ * by its start time in microseconds: no two servers share that, and no connection outlives it. Where {@code
+ * pg_control_system()} is not allowed, the start time takes the place of the system identifier.
  */
 public final class ConnectionMetadataCache {
 
@@ -43,10 +43,11 @@ public final class ConnectionMetadataCache {
     private final Map<Connection, ConnectionMetadata> known = Collections.synchronizedMap(new WeakHashMap<>());
 
     /**
-     * Where this connection leads. Queried again only if the connection cannot be unwrapped to the driver's, or if a standby
-     * has reported its promotion. It does so with its next response, so {@link ConnectionMetadata#standby} may be out of date.
+     * Returns the connection's metadata. It is queried again only if the connection cannot be unwrapped to the
+     * driver's, or if a standby has reported its promotion. A standby does so with its next response, so {@link
+     * ConnectionMetadata#standby} may be out of date.
      *
-     * @throws SQLException if the server does not answer, or is no PostgreSQL
+     * @throws SQLException if the server does not respond or is not PostgreSQL
      */
     public ConnectionMetadata of(Connection connection) throws SQLException {
         return of(connection, false);
@@ -84,7 +85,7 @@ public final class ConnectionMetadataCache {
         }
     }
 
-    /** Nothing is lost by a query that fails. */
+    /** Without an open transaction a failed query does no harm, so the privilege is not checked first. */
     private static ConnectionMetadata askIdle(Connection connection) throws SQLException {
         try {
             return query(connection, SYSTEM_IDENTIFIER);
@@ -96,7 +97,7 @@ public final class ConnectionMetadataCache {
         }
     }
 
-    /** A query that fails would fail the transaction that is open. */
+    /** Checks the privilege first, because a failed query would abort the open transaction. */
     private static ConnectionMetadata askInside(Connection connection) throws SQLException {
         boolean allowed;
         try (Statement statement = connection.createStatement();
@@ -126,12 +127,12 @@ public final class ConnectionMetadataCache {
         }
     }
 
-    /** Apart, so that the driver's classes are loaded only where they are. */
+    /** A separate class, so that the driver's classes are loaded only if they are present. */
     private static final class Driver {
 
         private Driver() {}
 
-        /** The driver's own connection; null if what wraps it does not say. */
+        /** Returns the driver's connection; null if the wrapper does not expose it. */
         static @Nullable Connection find(Connection connection) throws SQLException {
             return connection.isWrapperFor(BaseConnection.class) ? connection.unwrap(BaseConnection.class) : null;
         }

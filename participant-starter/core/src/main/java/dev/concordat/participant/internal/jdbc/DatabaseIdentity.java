@@ -23,12 +23,12 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
     private static final int TAG_LENGTH = 6;
     private static final String TAG_BEGINS = "d";
 
-    /** Computes the tags, once for each query of a server: they take a digest, and callbacks are frequent. */
+    /** Computes the tags once per metadata query, because each needs a digest and callbacks are frequent. */
     public DatabaseIdentity(String server, long oid, long started) {
         this(server, oid, started, tag(server + "/" + oid), tag(server + "/" + oid + "/" + started));
     }
 
-    /** Of a server whose start time does not matter. */
+    /** Creates the identity for a server whose start time does not matter. */
     public DatabaseIdentity(String server, long oid) {
         this(server, oid, 0);
     }
@@ -43,7 +43,7 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
         return !server.startsWith("started ");
     }
 
-    /** Equal for all databases of one running server. */
+    /** Returns a key that is equal for all databases of one running server. */
     public String process() {
         return server + "/" + started;
     }
@@ -58,7 +58,7 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
         }
     }
 
-    /** Whether this can be a tag at all; numbers of calls cannot. */
+    /** Whether the text has the form of a tag, which call numbers never have. */
     static boolean mayBeTag(String name) {
         return name.length() == TAG_LENGTH && name.startsWith(TAG_BEGINS);
     }

@@ -19,8 +19,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The databases that take part. An order for a branch goes to the one that its name ends with; one without such a name (of
- * a service that had one database, or chosen by a caller) to the one that has it, by {@link OrderRouting}. Thread-safe.
+ * Registry of the service's participating databases, which routes each order to the right one. An order goes to the
+ * database whose tag ends the branch id. If the id has no tag (the service had one database, or a caller chose the id),
+ * {@link OrderRouting} finds the database that has the branch. Thread-safe.
  */
 public final class Databases implements BranchResource {
 
@@ -33,14 +34,14 @@ public final class Databases implements BranchResource {
     private final Set<String> unseen = ConcurrentHashMap.newKeySet();
     private volatile Runnable renewal = () -> {};
 
-    /** Where the local transaction of a connection is finished, or why nowhere. */
+    /** The database in which phase two finishes a connection's local transaction, or the reason why there is none. */
     sealed interface Home {
 
         /**
-         * There.
+         * Phase two finishes the transaction in this database.
          *
-         * @param tag what names of its branches end with; null if there is no other database
-         * @param reached what the server said of the connection
+         * @param tag suffix of the database's branch ids; null if there is no other database
+         * @param reached the connection's metadata
          */
         record At(ParticipatingDatabase database, @Nullable String tag, ConnectionMetadata reached) implements Home {
 
@@ -50,46 +51,49 @@ public final class Databases implements BranchResource {
             }
         }
 
-        /** Phase two of this service cannot finish it. */
+        /** Phase two of this service cannot finish the transaction. */
         record Nowhere(String reason) implements Home {}
     }
 
-    /** None at first. */
+    /** Creates an empty registry. */
     public Databases(ConnectionMetadataCache introductions) {
         this.introductions = introductions;
     }
 
-    /** What tells where a connection leads. */
+    /** Returns the cache that identifies a connection's database and role. */
     public ConnectionMetadataCache introductions() {
         return introductions;
     }
 
-    /** {@code renewal} is called when a connection is met that nobody may finish for: logins may have changed since. */
+    /** Sets the action that runs when phase two cannot finish a connection's branches: logins may have changed. */
     public void renewBy(Runnable renewal) {
         this.renewal = renewal;
     }
 
-    /** The database of this DataSource bean takes part as soon as the bean is made; until then it cannot be looked at. */
+    /** Announces a DataSource bean whose database will participate, but cannot be queried until the bean is created. */
     public void expect(String source) {
         unseen.add(source);
     }
 
-    /** The bean is made. */
+    /** Records that the DataSource bean has been created. */
     public void isMade(String source) {
         unseen.remove(source);
     }
 
-    /** From now on this one takes part. */
+    /** Adds a participating database. */
     public void add(ParticipatingDatabase database) {
         all.add(database);
     }
 
-    /** It is finished from elsewhere. */
+    /** Removes a database whose branches are finished through another entry. */
     public void remove(ParticipatingDatabase database) {
         all.remove(database);
     }
 
-    /** All that participate. A standby is left out until its promotion, unless it replaces a primary or there is no other. */
+    /**
+     * Returns the participating databases. A standby is left out until its promotion, unless it replaces a primary or
+     * there is no other database.
+     */
     public List<ParticipatingDatabase> all() {
         return copies.participating();
     }
@@ -111,7 +115,7 @@ public final class Databases implements BranchResource {
                 .isPresent();
     }
 
-    /** Where this connection has really got to, whatever the DataSource that it comes from. */
+    /** Finds the database that this connection has actually reached, regardless of its DataSource. */
     Home homeOf(Connection connection) throws SQLException {
         ConnectionMetadata reached = introductions.of(connection);
         ParticipatingDatabase home = finisherOf(reached);
@@ -177,7 +181,7 @@ public final class Databases implements BranchResource {
         return databases.stream().map(Databases::mark).toList();
     }
 
-    /** What is the same for all ways to one database. */
+    /** Returns a key that is equal for all entries that reach the same database. */
     static Object mark(ParticipatingDatabase database) {
         return database.introduction().<Object>map(ConnectionMetadata::database).orElse(database);
     }
@@ -218,7 +222,7 @@ public final class Databases implements BranchResource {
                 + " writes";
     }
 
-    /** Orders of databases that are known do not wait for those of others. */
+    /** Gives each database its own lane, so that an order whose database is known does not wait for other databases. */
     @Override
     public String lane(BranchKey key) {
         List<ParticipatingDatabase> candidates = candidates(key);
@@ -249,7 +253,7 @@ public final class Databases implements BranchResource {
         if (answer.result() != CommitResult.HAZARD) {
             return answer;
         }
-        // After a restart, two ways to one database look like clones until both have reconnected.
+        // After a restart, two entries for one database look like clones until both have reconnected.
         boolean regrouped = candidates.size() > 1 && !before.equals(marks(candidates));
         return regrouped || copies.isAnyUnknown() || mayBeOnStandby(key)
                 ? new BranchAnswer(
@@ -281,8 +285,8 @@ public final class Databases implements BranchResource {
     }
 
     /**
-     * Whether the branch may be in a database whose DataSource is not made yet. An abort is done without it: what is
-     * prepared there is asked about as soon as it is seen, and nobody remembers a commit.
+     * Whether the branch may be in a database whose DataSource is not created yet. An abort proceeds without that
+     * database: a branch prepared there gets an inquiry as soon as it is found, and no coordinator has a commit for it.
      */
     private boolean mayBeUnseen(BranchKey key) {
         return !unseen.isEmpty() && named(key).isEmpty();
@@ -304,7 +308,7 @@ public final class Databases implements BranchResource {
         throw new IllegalStateException("the database that prepared the branch is no longer known");
     }
 
-    /** Of all databases that can be reached; what waits in another one is seen when that is back. */
+    /** Lists the branches of all reachable databases. Those of an unreachable one are listed once it is back. */
     @Override
     public List<InDoubtBranch> inDoubt() {
         List<InDoubtBranch> found = new ArrayList<>();

@@ -18,7 +18,10 @@ import java.util.Properties;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Forwards everything; written out, because a proxy would cost on each call and hide the stack. Long and linear. */
+/**
+ * A connection that forwards every call to a delegate. The methods are written out because a dynamic proxy would add
+ * overhead to each call and obscure stack traces.
+ */
 abstract class DelegatingConnection implements Connection {
 
     private Connection delegate;
@@ -31,7 +34,7 @@ abstract class DelegatingConnection implements Connection {
         return delegate;
     }
 
-    /** From now on everything goes there. */
+    /** Forwards all further calls to {@code other}. */
     void delegateTo(Connection other) {
         delegate = other;
     }

@@ -13,12 +13,12 @@ import org.postgresql.core.TransactionState;
 import org.springframework.util.ClassUtils;
 
 /**
- * What the driver has heard from the server about a session, without a question to it. Another driver than pgjdbc tells
- * nothing, and everything is then unknown.
+ * Exposes the session state that the driver has already received, without querying the server. With a driver other than
+ * pgjdbc, all state is unknown.
  */
 final class DriverView {
 
-    /** What the server said last of the session's transaction. */
+    /** The session's transaction status, as last reported by the server. */
     enum State {
         IDLE,
         OPEN,
@@ -79,24 +79,24 @@ final class DriverView {
         return driver == null ? State.UNKNOWN : driver.state();
     }
 
-    /** A setting that the server reports by itself; null if it does not, as older ones may. */
+    /** Returns a setting that the server reports automatically; null if it does not, as with some older versions. */
     @Nullable
     String setting(String name) {
         return driver == null ? null : driver.connection.getParameterStatus(name);
     }
 
-    /** The role that the connection was opened by, whatever it has become since; null if unknown. */
+    /** Returns the login role of the connection, regardless of later role changes; null if unknown. */
     @Nullable
     String login() throws SQLException {
         return driver == null ? null : driver.connection.getMetaData().getUserName();
     }
 
-    /** The statements of a text, cut where the driver cuts them. */
+    /** Splits SQL into statements in the same way as the driver. */
     static List<String> statements(String sql) {
         return PRESENT ? Driver.statements(sql) : List.of(sql);
     }
 
-    /** Apart, so that its classes are loaded only where they are. */
+    /** A separate class, so that the driver's classes are loaded only if they are present. */
     private record Driver(BaseConnection connection) {
 
         static @Nullable Driver find(Connection connection) throws SQLException {
@@ -138,7 +138,7 @@ final class DriverView {
                         .map((NativeQuery query) -> query.nativeSql)
                         .toList();
             } catch (SQLException unreadable) {
-                // The server will say what is wrong with it.
+                // The server will report the error when the SQL is executed.
                 return List.of(sql);
             }
         }

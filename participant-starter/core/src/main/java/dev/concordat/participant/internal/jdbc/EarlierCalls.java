@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Notices that a call works in a database where an earlier call of its transaction has prepared, whose work it does not
- * see, and says so once for each pair of methods. Knows what this instance prepared. Thread-safe.
+ * Logs a hint when a call uses a database in which an earlier call of the same transaction has prepared work, which the
+ * later call cannot see. Logs once per pair of methods, and knows only the branches that this instance prepared.
+ * Thread-safe.
  */
 final class EarlierCalls {
 
@@ -29,7 +30,7 @@ final class EarlierCalls {
         this.told = new ExpiringCache<>(MAX_PAIRS, TOLD, nanos);
     }
 
-    /** The local transaction of this method has been prepared; true if it is to be told that another one was before. */
+    /** Records that this method's local transaction was prepared; returns true if a hint was logged. */
     boolean prepared(TransactionId transaction, String method) {
         String earlier = prepared.get(transaction).orElse(null);
         prepared.put(transaction, method);

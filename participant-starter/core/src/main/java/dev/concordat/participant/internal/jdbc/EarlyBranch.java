@@ -11,7 +11,7 @@ import java.sql.SQLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A local transaction that is a branch of its own, and votes as it ends. */
+/** A local transaction that is a separate branch and votes as soon as it ends (early prepare). */
 final class EarlyBranch extends LocalBranch {
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyBranch.class);
@@ -84,7 +84,7 @@ final class EarlyBranch extends LocalBranch {
         }
     }
 
-    /** What has only read is missed by nobody. */
+    /** A transaction that has only read is rolled back without counting as missing work. */
     @Override
     void isLeftOpen() throws SQLException {
         if (transaction().isGone() || transaction().isKnownToDoMore() || EnlistingConnection.hasWritten(connection)) {

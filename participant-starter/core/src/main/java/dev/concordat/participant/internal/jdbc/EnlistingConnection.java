@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
 /**
- * Turns the local transactions of a thread that is in a scope into branches, and lets nothing be written outside of one.
- * Independent is only a local transaction for which Spring has set another one aside ({@code REQUIRES_NEW}).
+ * A connection that turns local transactions into branches while the thread is in a branch scope, and rejects writes
+ * outside a local transaction there. A local transaction for which Spring has suspended another one ({@code
+ * REQUIRES_NEW}) stays independent.
  */
 final class EnlistingConnection extends WatchedConnection implements ConnectionProxy, OwnConnection {
 
@@ -38,7 +39,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     private boolean unwrapped;
     private boolean commitFailed;
 
-    /** {@code again} gets another connection in the place of one that was given away. */
+    /** {@code again} supplies a replacement for a connection that was transferred to a held transaction. */
     EnlistingConnection(Connection delegate, BranchEnlistment enlistment, Again again) {
         super(delegate);
         this.enlistment = enlistment;
@@ -57,7 +58,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         super.delegateTo(other);
     }
 
-    /** The connection goes elsewhere; another one is fetched once something is to be done outside of what is held open. */
+    /** Replaces the delegate with a lazy connection, which is fetched only for work outside the held transaction. */
     private void delegateToAnother() throws SQLException {
         Connection another = again.get();
         another.setAutoCommit(false);
@@ -88,7 +89,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         boolean written = unseen && hasWritten(own);
         giveAway();
         if (unseen) {
-            // Its pool would put auto-commit back on, which commits.
+            // Otherwise the pool would turn auto-commit back on, which commits.
             own.rollback();
         }
         own.close();
@@ -104,7 +105,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                 ResultSet row = statement.executeQuery("select pg_catalog.pg_current_xact_id_if_assigned()")) {
             return row.next() && row.getString(1) != null;
         } catch (SQLException e) {
-            // In a failed transaction nobody can ask.
+            // A failed transaction cannot be queried, so assume that it has written.
             return true;
         }
     }
@@ -161,7 +162,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** Only once something happens: a lazy connection is not fetched to find out what it is. */
+    /** Resolves the driver view on first use, so that a lazy connection is not fetched just to inspect it. */
     private DriverView driver() throws SQLException {
         followSession();
         DriverView known = driver;
@@ -172,7 +173,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         return known;
     }
 
-    /** Drops what is known of a session that a driver wrapper has left. A branch stays with the session it began in. */
+    /** Drops the cached state of a session that a driver wrapper has left. A branch stays with its original session. */
     private void followSession() throws SQLException {
         if (branch == null && driver != null && !driver.isSessionOf(delegate())) {
             ReadOnlySession former = readOnly;
@@ -246,7 +247,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         independent = false;
     }
 
-    /** Something is about to happen on this connection; {@code sql} is what, if it is known. */
+    /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
     void entering(@Nullable String sql) throws SQLException {
         Optional<BranchScope> scope = BranchScope.current();
         if (branch == null && sql != null && scope.isPresent() && enlistment.setsSession(scope.get(), sql)) {
@@ -281,8 +282,8 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     }
 
     /**
-     * Outside of a branch work may write, but not where a service writes in global transactions only, nor in a thread that
-     * was started in one and does not carry it.
+     * Allows writes outside a branch, unless the service may write only in global transactions, or the thread was
+     * started in a global transaction but has no transaction context.
      */
     private void openOrClose() throws SQLException {
         if (BranchScope.current().isEmpty()
@@ -294,7 +295,10 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** A setting of the session holds for transactions that begin after it, so the one that begins now has its own. */
+    /**
+     * Makes the session or the current transaction read-only. A session setting applies only to later transactions, so
+     * one that begins now needs its own setting.
+     */
     private void close(boolean session) throws SQLException {
         DriverView.State state = driver().state();
         if (session) {
@@ -325,7 +329,9 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         opened.uses(sql);
     }
 
-    /** The local transaction has ended; what is held open keeps its connection. */
+    /**
+     * Resets the connection after its local transaction has ended. A held transaction keeps the physical connection.
+     */
     private void leave(LocalBranch ended) throws SQLException {
         independent = false;
         if (ended instanceof HeldWork) {
@@ -333,7 +339,10 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** By Spring's word, given when the connection was taken or else now; never by who came first. */
+    /**
+     * Uses the Spring transaction in which the connection was acquired, or else the current one. The order in which
+     * connections were acquired never decides.
+     */
     private boolean isIndependent() {
         Optional<LocalTransactions.Begun> in =
                 acquiredIn.filter(LocalTransactions.Begun::isActive).or(LocalTransactions::innermost);
@@ -342,7 +351,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                 || IsolatedWork.isUnderWay();
     }
 
-    /** A statement is sent now; the result is what is true of the transaction before it. */
+    /** Called before a statement is sent; returns the transaction state before that statement. */
     DriverView.State starts(Statement statement) throws SQLException {
         DriverView now = driver();
         Optional<BranchScope> scope = BranchScope.current();
@@ -361,7 +370,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** A statement has been carried out. */
+    /** Called after a statement has succeeded. */
     void left(DriverView.State before, boolean written) throws SQLException {
         LocalBranch current = branch;
         if (current == null) {
@@ -391,7 +400,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** A statement has failed; the result is what to throw. */
+    /** Called after a statement has failed; returns the exception to throw. */
     Exception failed(SQLException e, DriverView.State before) throws SQLException {
         LocalBranch current = branch;
         if (current == null) {
@@ -426,7 +435,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                 && driver != null
                 && !delegate().getAutoCommit()
                 && driver().state() != DriverView.State.IDLE) {
-            // What was done on the driver's own connection has not passed here.
+            // Work on the unwrapped driver connection has bypassed this wrapper.
             entering(null);
         }
         LocalBranch ending = branch;
@@ -504,7 +513,9 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** A setting of the session that is made inside of a transaction is undone with it, which the pool rolls back. */
+    /**
+     * Resets read-only mode outside a transaction, because the pool's rollback would undo a setting made inside one.
+     */
     private void writeAgainBeforeThePool() throws SQLException {
         followSession();
         if (readOnly == null || delegate().isClosed()) {
@@ -541,7 +552,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         return super.unwrap(type);
     }
 
-    /** From here on work may pass us by: what it is to be part of must be there. */
+    /** Sets up the branch or the read-only guard now, because further work may bypass this wrapper. */
     private void passingBy() throws SQLException {
         unwrapped = true;
         entering(null);
@@ -569,7 +580,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                 });
     }
 
-    /** Where a statement is made: a transaction that is held open has a connection of its own. */
+    /** Returns the connection on which to create a statement. A held transaction has its own. */
     @Override
     Connection forStatements() throws SQLException {
         if (branch == null) {
@@ -583,8 +594,8 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         return delegate();
     }
 
-    /** Whether a statement that was made on this connection may still be executed. */
-    @SuppressWarnings("ReferenceEquality") // what is in between may be equal to what it stands for, or to nothing
+    /** Rejects a statement that was created on a physical connection that this wrapper no longer uses. */
+    @SuppressWarnings("ReferenceEquality") // a wrapper may be equal to its target, or to nothing
     void checkPresent(Connection madeOn) throws SQLException {
         if (madeOn != delegate()) {
             throw new SQLException("This statement was created in a local transaction that has ended,"

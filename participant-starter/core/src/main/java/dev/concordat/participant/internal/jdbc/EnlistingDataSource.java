@@ -8,7 +8,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
-/** Hands out connections whose local transactions become branches; all else is the wrapped DataSource's. */
+/** A DataSource whose connections enlist their local transactions as branches. Everything else is delegated. */
 public final class EnlistingDataSource extends DelegatingDataSource {
 
     private final BranchEnlistment enlistment;
@@ -19,14 +19,15 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         super(target);
         this.enlistment = enlistment;
         later.setTargetDataSource(target);
-        // Otherwise it would get a connection to find out, which there may be none of just then.
+        // Otherwise the proxy would fetch a connection to detect these defaults, and none may be available then.
         later.setDefaultAutoCommit(true);
         later.setDefaultTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
     }
 
     @Override
     public Connection getConnection() throws SQLException {
-        // Before the pool may be at its end, or a write refused: what fails so is missing in the whole.
+        // First, because the pool may be exhausted or a write refused: work that fails this way is missing from the
+        // global transaction.
         ContextSnapshot.worksOnThisThread();
         return enlisting(super.getConnection(), later::getConnection);
     }
@@ -38,9 +39,9 @@ public final class EnlistingDataSource extends DelegatingDataSource {
     }
 
     /**
-     * Whether what this DataSource hands out takes part, by a connection that is got and given back.
+     * Checks whether this DataSource's connections enlist, by acquiring and releasing one.
      *
-     * @throws SQLException if it hands out none
+     * @throws SQLException if no connection can be acquired
      */
     public static boolean handsOutEnlisting(DataSource dataSource) throws SQLException {
         try (Connection connection = dataSource.getConnection()) {
@@ -48,7 +49,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         }
     }
 
-    /** What enlists below already must not do so twice. A lazy connection is not fetched to find out. */
+    /** Wraps the connection unless it already enlists. A lazy connection is not fetched for this check. */
     private Connection enlisting(Connection connection, Again again) throws SQLException {
         boolean enlists = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)
                 && connection.isWrapperFor(EnlistingConnection.class);
@@ -63,7 +64,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         return enlisting;
     }
 
-    /** Gets another connection like the first one, as late as something needs it. */
+    /** Supplies another connection like the first one, which is fetched lazily on first use. */
     @FunctionalInterface
     interface Again {
         Connection get() throws SQLException;

@@ -5,15 +5,15 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Commits a transaction in one round trip if it has only read, by the word of the server: the batch fails before its COMMIT
- * where a transaction id was assigned, and the transaction goes on from the savepoint. The failure stands in the server's
- * log, so this is for transactions that seem to read.
+ * Commits a transaction in one round trip if the server confirms that it has only read. If a transaction id was
+ * assigned, the batch fails before its COMMIT, and the transaction continues from a savepoint. The failure appears in
+ * the server's log, so use this only for transactions that seem to be read-only.
  */
 final class GuardedCommit {
 
     private static final String SAVEPOINT = "concordat_reader";
 
-    /** A text cannot be cast to a number; nothing can, and is not assigned either. */
+    /** The cast to a number fails for the text, but succeeds for null, which means that no id is assigned. */
     private static final String SQL = "savepoint " + SAVEPOINT
             + "; select ('no reader, but transaction ' || pg_catalog.pg_current_xact_id_if_assigned()::text)::int;"
             + " commit";
@@ -23,7 +23,7 @@ final class GuardedCommit {
 
     private GuardedCommit() {}
 
-    /** Whether it is committed; otherwise it has written, and is as it was. */
+    /** Returns true if the transaction was committed. Otherwise it has written, and remains open and unchanged. */
     static boolean commit(Connection connection, DriverView driver) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(SQL);
@@ -33,7 +33,7 @@ final class GuardedCommit {
                 throw e;
             }
         }
-        // A driver that sets savepoints of its own has gone back already.
+        // A driver that sets its own savepoints has already rolled back to one.
         if (driver.state() == DriverView.State.FAILED) {
             try (Statement statement = connection.createStatement()) {
                 statement.execute(GO_ON);

@@ -4,32 +4,33 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.fence.FenceTable;
 
 /**
- * The batch that prepares a branch. In a failed transaction PREPARE TRANSACTION alone rolls back without an error, and
- * the branch would vote yes with nothing prepared; the statements before it in the batch fail there, and the server
- * skips the rest. The fence row makes the branch's key unique, and its visibility the proof of the commit.
+ * Builds the SQL batch that prepares a branch. In a failed transaction, PREPARE TRANSACTION alone rolls back without an
+ * error, and the branch would vote yes with nothing prepared. In the batch, the preceding statements fail instead, and
+ * the server skips the rest. The fence row makes the branch's key unique, and its visibility proves the commit.
  */
 final class GuardedPrepare {
 
     private GuardedPrepare() {}
 
     /**
-     * One batch, one round trip. The bound of waiting comes first, as a deferred constraint may wait for whoever is deleting
-     * the row that it refers to. Deferred constraints and triggers are to run as whom the application made itself; then the
-     * role is put back, as a prepared transaction belongs to the one who prepares it.
+     * Returns the batch, which takes one round trip. The lock timeout comes first, because a deferred constraint may
+     * wait for a transaction that is deleting the referenced row. Deferred constraints and triggers run under the role
+     * that the application set. The role is reset after that, because a prepared transaction belongs to the role that
+     * prepares it.
      *
-     * @param bound the statement that {@link #bound} or {@link #boundUnlessSet} makes
+     * @param bound the statement returned by {@link #bound} or {@link #boundUnlessSet}
      */
     static String sql(Gid gid, String bound, FenceTable fence, String role) {
         return bound + "; set constraints all immediate; " + role + fence.insertWork(gid.owner(), gid.key())
                 + "; prepare transaction '" + gid.format() + "'";
     }
 
-    /** Bounds waiting for locks until the end of the transaction, as PostgreSQL writes a duration. */
+    /** Returns SQL that sets the lock timeout, a duration in PostgreSQL's format, for the rest of the transaction. */
     static String bound(String lockTimeout) {
         return "set local lock_timeout = '" + lockTimeout + "'";
     }
 
-    /** The same where the application may have set a bound for this transaction: only the server knows whether it has. */
+    /** Like {@link #bound}, but keeps a timeout that the application may have set, which only the server can detect. */
     static String boundUnlessSet(String lockTimeout) {
         return "select pg_catalog.set_config('lock_timeout', '" + lockTimeout + "', true)"
                 + " where pg_catalog.current_setting('lock_timeout') = '0'";

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of a transaction that is held open, from where it was given away to where it goes back to its pool. One
- * thread at a time sends something over it. Thread-safe.
+ * Manages the connection of a held transaction, from when the application gives it up until it returns to the pool.
+ * Only one thread at a time may use the connection. Thread-safe.
  */
 final class HeldConnection {
 
@@ -27,7 +27,7 @@ final class HeldConnection {
     private volatile boolean sessionTouched;
     private boolean givenBack;
 
-    /** {@code session} is what the application had set on it when it was given away. */
+    /** {@code session} is the state that the application had set on the connection when it gave it up. */
     HeldConnection(BranchTransaction transaction, Connection connection, SessionState session) {
         this.transaction = transaction;
         this.connection = connection;
@@ -42,17 +42,17 @@ final class HeldConnection {
         return session;
     }
 
-    /** Whether work that expects its session to be so may work on it. */
+    /** Whether work that expects this session state may use the connection. */
     boolean suits(SessionState expected) {
         return !expected.touched() && Objects.equals(expected.schema(), session.schema());
     }
 
-    /** Something was set on the session that outlives the transaction. */
+    /** Records a session change that outlives the transaction. */
     void sessionIsTouched() {
         sessionTouched = true;
     }
 
-    /** Waits until nobody else sends anything over it. To be {@linkplain #leave() left} by the same thread. */
+    /** Waits for exclusive use of the connection. The same thread must call {@link #leave()}. */
     void take() {
         line.lock();
     }
@@ -61,12 +61,12 @@ final class HeldConnection {
         line.unlock();
     }
 
-    /** Whether this thread has it. */
+    /** Whether the current thread has exclusive use of the connection. */
     boolean isTaken() {
         return line.isHeldByCurrentThread();
     }
 
-    /** Rolls back and gives it back, and cuts off what another thread has running on it. */
+    /** Cancels any statement that another thread is running, rolls back, and releases the connection. */
     void rollBack() {
         transaction.isOver();
         boolean free = false;
@@ -98,7 +98,7 @@ final class HeldConnection {
         }
     }
 
-    /** To its pool, unless something is set on it that the pool does not know of. */
+    /** Returns the connection to its pool, or aborts it if it has session state that the pool does not know of. */
     void giveBack() {
         if (givenBack) {
             return;
@@ -121,7 +121,7 @@ final class HeldConnection {
         }
     }
 
-    /** Its end rolls back, as far as it was not prepared. */
+    /** Aborts the connection, which rolls back the transaction unless it was prepared. */
     private void abort() {
         givenBack = true;
         try {

@@ -28,9 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A transaction of the database that stays open between the calls of a global transaction, with its connection. Whoever
- * works in it takes turns by the rules of {@link Conversation}; each piece of work begins with a savepoint, but the first.
- * Thread-safe.
+ * A database transaction that stays open, with its connection, between the calls of a global transaction. Calls take
+ * turns by the rules of {@link Conversation}. Each unit of work except the first begins with a savepoint. Thread-safe.
  */
 final class HeldTransaction {
 
@@ -42,7 +41,7 @@ final class HeldTransaction {
     private final long since = System.nanoTime();
     private final long deadline;
 
-    /** Guards the fields below; held for moments. */
+    /** Guards the fields below; held only briefly. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private final Condition changed = lock.newCondition();
@@ -53,16 +52,16 @@ final class HeldTransaction {
     private volatile boolean begun;
     private int savepoints;
 
-    /** Where the work began that is kept from writing at present, with the connection in hand. */
+    /** The savepoint at which the current read-only work began. Accessed with exclusive use of the connection. */
     private @Nullable String readingSince;
 
     private int keptInside;
     private volatile boolean over;
 
-    /** Nothing is lost by its end: whoever comes next may begin anew. */
+    /** Set if the transaction ended without losing any work, so the next call may begin a new one. */
     private volatile boolean forgotten;
 
-    /** One vote at a time. */
+    /** Serializes requests for the vote. */
     private final ReentrantLock voting = new ReentrantLock();
 
     private volatile @Nullable Future<?> timer;
@@ -90,7 +89,7 @@ final class HeldTransaction {
         return all.instance();
     }
 
-    /** Whether work that expects its session to be so may work in it. */
+    /** Rejects work that expects a session state other than that of the held connection. */
     void checkSession(SessionState expected) {
         if (!line.suits(expected)) {
             throw refused("the session settings of this work (schema " + expected.schema() + ", "
@@ -121,7 +120,7 @@ final class HeldTransaction {
         return forgotten;
     }
 
-    /** What would end it when its time is up. */
+    /** Sets the scheduled task that ends the transaction at its timeout. */
     void timedBy(Future<?> ending) {
         timer = ending;
     }
@@ -155,7 +154,7 @@ final class HeldTransaction {
                 null);
     }
 
-    /** A call's presence in it. */
+    /** The enlistment of one call in the held transaction. */
     private final class HeldStay implements HeldEnlistment {
 
         private final BranchScope scope;
@@ -183,7 +182,7 @@ final class HeldTransaction {
         }
     }
 
-    /** The caller has its turn when this returns, until {@link #keep} or {@link #undo}. */
+    /** Waits for the work's turn and begins it. The turn lasts until {@link #keep} or {@link #undo}. */
     void begin(HeldWork work) throws SQLException {
         HeldStay stay = take(work);
         String savepoint = null;
@@ -214,8 +213,9 @@ final class HeldTransaction {
     }
 
     /**
-     * Ends the read-only mode, which lasts as long as the savepoint before it: that is made anew, as nothing was written
-     * since. Whoever comes inside of work that only reads may write, and that work may then, too.
+     * Returns SQL that ends read-only mode. The mode lasts as long as the preceding savepoint, which can be recreated
+     * because nothing was written since. Work nested in read-only work may write, and afterwards so may the enclosing
+     * work.
      */
     private String writable() {
         return readingSince == null ? "" : "release savepoint " + readingSince + "; savepoint " + readingSince + "; ";
@@ -255,13 +255,13 @@ final class HeldTransaction {
         return admission instanceof Admission.Entered;
     }
 
-    /** Work of the same call runs one after the other, unless it was begun inside of what is open. */
+    /** Units of work of the same call run sequentially, unless the new one was started inside the open one. */
     private boolean mayNest(HeldWork work) {
         HeldWork last = works.peekLast();
         return last == null || !last.scope().equals(work.scope()) || last.contains();
     }
 
-    @SuppressWarnings("WaitNotInLoop") // whoever calls it does so in one
+    @SuppressWarnings("WaitNotInLoop") // the callers loop
     private void await(HeldWork work) {
         Duration left = work.scope().timeLeft();
         try {
@@ -275,8 +275,8 @@ final class HeldTransaction {
     }
 
     /**
-     * Waits until nobody is inside of this work, not even a call between two of its local transactions, as that may still
-     * be undone together with what came after it; and then until the connection is free.
+     * Waits until no nested call is active in this work, and then for exclusive use of the connection. A nested call
+     * also blocks between two of its local transactions, because it may still be undone together with all later work.
      */
     void takeLine(HeldWork work) {
         while (true) {
@@ -286,8 +286,8 @@ final class HeldTransaction {
                 line.leave();
                 throw refused();
             }
-            // Whoever came inside before the line was free sets its savepoint next, and this statement would be behind
-            // it.
+            // A nested call that entered before the connection was free sets its savepoint next, and this statement
+            // would come after that savepoint.
             if (hasTurn(work)) {
                 return;
             }
@@ -334,7 +334,7 @@ final class HeldTransaction {
         line.leave();
     }
 
-    /** How many calls, and pieces of work, inside of others have ended well. */
+    /** Returns the number of nested calls and nested units of work that have succeeded. */
     int keptInside() {
         lock.lock();
         try {
@@ -344,7 +344,7 @@ final class HeldTransaction {
         }
     }
 
-    /** The work has ended well, and stays in it. */
+    /** Completes the work successfully and keeps its changes in the held transaction. */
     void keep(HeldWork work) throws SQLException {
         takeLine(work);
         try {
@@ -370,7 +370,7 @@ final class HeldTransaction {
         countInside();
     }
 
-    /** What is open around it believes that it is there. */
+    /** Counts kept work if it is nested, because the enclosing work assumes that its changes remain. */
     private void countInside() {
         lock.lock();
         try {
@@ -382,7 +382,7 @@ final class HeldTransaction {
         }
     }
 
-    /** The work is rolled back, and what was there before stays. */
+    /** Rolls back the work and keeps all earlier changes. */
     void undo(HeldWork work) throws SQLException {
         takeLine(work);
         try {
@@ -393,14 +393,14 @@ final class HeldTransaction {
         }
     }
 
-    /** What cannot be undone alone is rolled back as a whole. */
+    /** Rolls back to the savepoint. If the work cannot be undone separately, rolls back the whole transaction. */
     private void undoTo(@Nullable String savepoint) throws SQLException {
         if (savepoint == null) {
             end("the work that began it was rolled back", keptInside() == 0);
             return;
         }
         try {
-            // It stays: a call that fails goes back to where its first work began.
+            // The savepoint is kept: a failed call rolls back to where its first unit of work began.
             line.execute("rollback to savepoint " + savepoint);
             readingSince = null;
         } catch (SQLException e) {
@@ -419,7 +419,7 @@ final class HeldTransaction {
         }
     }
 
-    /** What is to be done after the commit waits for the outcome of the whole. */
+    /** Defers the work's after-commit callbacks until the global outcome is known. */
     void defer(HeldWork work) {
         BranchKey name = new BranchKey(key().transaction(), work.name());
         all.callbacks().defer(name);
@@ -491,7 +491,7 @@ final class HeldTransaction {
         undone.forEach(name -> all.callbacks().fire(name, false));
     }
 
-    /** The vote, which is the same whenever it is asked for. */
+    /** Returns the vote, which is the same for every request. */
     BranchAnswer vote() {
         voting.lock();
         try {
@@ -549,7 +549,7 @@ final class HeldTransaction {
         }
     }
 
-    /** Rolls it back if it has not been asked for its vote; whatever is at work in it fails. */
+    /** Rolls back the transaction unless its vote has been requested. Any active work in it fails. */
     void end(String reason) {
         end(reason, !begun);
     }

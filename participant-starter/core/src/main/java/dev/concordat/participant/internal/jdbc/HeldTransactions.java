@@ -25,8 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The transactions of one database that this instance holds open for later calls: at most so many, each until its global
- * transaction's time is up. Their connections come from the application's pool. Thread-safe.
+ * Manages the transactions of one database that this instance holds open for later calls. Their number is limited, and
+ * each is held at most until its global transaction times out. Their connections come from the application's pool.
+ * Thread-safe.
  */
 public final class HeldTransactions implements AutoCloseable {
 
@@ -47,10 +48,10 @@ public final class HeldTransactions implements AutoCloseable {
             new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
     private boolean draining;
 
-    /** What has voted, and the pieces of work whose callbacks wait for its outcome. */
+    /** The vote of a formerly held branch, and the units of work whose callbacks wait for its outcome. */
     private record Past(Vote vote, List<BranchKey> deferred) {}
 
-    /** At most {@code most} at once, by this instance of the participant. */
+    /** Creates the manager for one participant instance, which holds at most {@code most} transactions concurrently. */
     public HeldTransactions(String instance, int most, DeferredCallbacks callbacks) {
         this.instance = instance;
         this.most = most;
@@ -73,36 +74,36 @@ public final class HeldTransactions implements AutoCloseable {
         return callbacks;
     }
 
-    /** How another instance finds out who holds a transaction: the name that the session has meanwhile. */
+    /** Returns the session's {@code application_name} while it is held, by which other instances find the holder. */
     String mark(BranchKey key) {
         return markOf(key.transaction()) + marked(instance);
     }
 
-    /** What a name of 63 bytes has room for; the end of it, as that is where lives differ. */
+    /** Shortens the instance id to fit a name of 63 bytes. Keeps the end, where process incarnations differ. */
     public static String marked(String instance) {
         return instance.substring(Math.max(0, instance.length() - MARKED_INSTANCE))
                 .replaceAll("[^A-Za-z0-9._-]", "?");
     }
 
-    /** Whether what stands behind {@link #markOf} means this instance. */
+    /** Whether the text after the {@link #markOf} prefix identifies this instance. */
     public static boolean isMark(String mark, String instance) {
         return mark.equals(marked(instance));
     }
 
-    /** What the names of sessions begin with that hold something of this transaction. */
+    /** Returns the {@code application_name} prefix of sessions that hold a branch of this transaction. */
     static String markOf(TransactionId transaction) {
         return "held " + transaction.value() + " ";
     }
 
-    /** Whether this instance holds something of this transaction open. */
+    /** Whether this instance holds a branch of this transaction open. */
     public synchronized boolean holds(TransactionId transaction) {
         return open.containsKey(transaction);
     }
 
     /**
-     * The work of a local transaction that begins in this scope; it has its turn when this returns.
+     * Begins the work of a local transaction in this scope, and returns when it is that work's turn.
      *
-     * @param branch a new branch on a connection
+     * @param branch creates a new branch on a connection
      */
     HeldWork begin(BranchScope scope, @Nullable String tag, OwnConnection own, Founding branch) throws SQLException {
         while (true) {
@@ -130,13 +131,16 @@ public final class HeldTransactions implements AutoCloseable {
                     scope.book().voted(work.name(), Vote.REFUSED);
                     throw e;
                 }
-                // What it waited for was undone by the one who began it, and nothing is lost.
+                // The call that began the held transaction rolled it back while this work waited, so no work is lost.
                 scope.book().rolledBack(work.name(), NOT_BEGUN);
             }
         }
     }
 
-    /** The one that is open; one of which nothing is left is waited for, until its connection is free. */
+    /**
+     * Returns the open held transaction, if any. If it has ended without losing work, waits until its connection is
+     * released.
+     */
     private @Nullable HeldTransaction present(BranchScope scope) {
         HeldTransaction there = open.get(scope.transaction());
         while (there != null && there.isForgotten()) {
@@ -157,7 +161,7 @@ public final class HeldTransactions implements AutoCloseable {
         return there;
     }
 
-    /** From here on the connection is not the application's any more, whatever comes. */
+    /** Begins the first unit of work. The application gives up the connection here, even if this fails. */
     private static HeldWork beginFirst(BranchScope scope, HeldTransaction held, OwnConnection own) throws SQLException {
         HeldWork work = new HeldWork(scope, held.key().branch(), held, false);
         try {
@@ -204,10 +208,13 @@ public final class HeldTransactions implements AutoCloseable {
         return held;
     }
 
-    /** {@code refusing} is why later calls are refused; null if nothing is lost, and they may begin anew. */
+    /**
+     * Unregisters an ended transaction. {@code refusing} is the reason for refusing later calls; null if no work was
+     * lost and they may begin a new one.
+     */
     void isOver(HeldTransaction held, @Nullable Vote vote, List<BranchKey> deferred, @Nullable String refusing) {
         held.cancelTimer();
-        // What is known of it first: whoever finds it gone must find that.
+        // Record the result first: a thread that no longer finds the transaction must find its result.
         if (refusing != null) {
             ended.put(held.key().transaction(), refusing);
         }
@@ -241,7 +248,7 @@ public final class HeldTransactions implements AutoCloseable {
         return find(key).isPresent() || past.get(key).isPresent();
     }
 
-    /** The vote on what is or was held under this name; empty if nothing was. */
+    /** Returns the vote of the branch that is or was held under this key; empty if there is none. */
     Optional<BranchAnswer> vote(BranchKey key) {
         Optional<HeldTransaction> held = find(key);
         return held.isPresent()
@@ -249,12 +256,12 @@ public final class HeldTransactions implements AutoCloseable {
                 : past.get(key).map(known -> new BranchAnswer(known.vote(), null));
     }
 
-    /** The transaction was decided: what is still open of it can only be rolled back. */
+    /** Rolls back the branch if it is still held open, which is the only option after the decision. */
     void decided(BranchKey key, String reason) {
         find(key).ifPresent(held -> held.end(reason));
     }
 
-    /** The outcome is carried out. */
+    /** Runs the deferred callbacks of the branch's calls after the decision has been executed. */
     void fire(BranchKey key, boolean committed) {
         past.get(key).ifPresent(known -> known.deferred().forEach(name -> callbacks.fire(name, committed)));
     }
@@ -266,7 +273,7 @@ public final class HeldTransactions implements AutoCloseable {
                 .isPresent();
     }
 
-    /** Of those that wait for a vote, whether their global transaction is decided may be asked. */
+    /** Lists the held branches that wait for a vote, so that an inquiry can find out whether they are decided. */
     List<InDoubtBranch> waiting() {
         return all().stream()
                 .map(held -> new InDoubtBranch(held.key(), held.age(), NEVER))
@@ -277,7 +284,7 @@ public final class HeldTransactions implements AutoCloseable {
         return new ArrayList<>(open.values());
     }
 
-    /** Takes nothing new in, waits for what is open, and rolls back what is open still when the bound has passed. */
+    /** Rejects new transactions, waits up to {@code longest} for the open ones, and rolls back those that remain. */
     public void drain(Duration longest) {
         long end = System.nanoTime() + longest.toNanos();
         synchronized (this) {
@@ -302,7 +309,7 @@ public final class HeldTransactions implements AutoCloseable {
         rest.forEach(held -> held.end("the instance that held it has stopped"));
     }
 
-    /** New ones may come again, after a stop that was none. */
+    /** Accepts new transactions again, after a stop that was not followed by a shutdown. */
     public synchronized void resume() {
         draining = false;
     }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A local transaction of the application that is one piece of work in a transaction that is held open. */
+/** A local transaction of the application that runs as one unit of work in a held transaction. */
 final class HeldWork extends LocalBranch {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldWork.class);
@@ -31,7 +31,7 @@ final class HeldWork extends LocalBranch {
     private int keptInsideBefore;
     private boolean seemsToRead = true;
 
-    /** {@code onlyReads} if the application has said that this local transaction writes nothing. */
+    /** {@code onlyReads} is true if the application has declared this local transaction read-only. */
     HeldWork(BranchScope scope, BranchId name, HeldTransaction held, boolean onlyReads) {
         super(scope, name, held.transaction());
         this.held = held;
@@ -46,12 +46,12 @@ final class HeldWork extends LocalBranch {
         return thread.equals(Thread.currentThread());
     }
 
-    /** Whether what this thread does waits inside of it: it is its own thread, or was handed over from it. */
+    /** Whether the current thread is nested in this work: it is the work's thread, or received its context from it. */
     boolean contains() {
         return isOfThisThread() || local.filter(ContextSnapshot::comesFrom).isPresent();
     }
 
-    /** {@code mark} is where it began; null if that is where the whole transaction began. */
+    /** {@code mark} is the savepoint at which the work began; null if it began the whole transaction. */
     void begun(@Nullable String mark, int keptInside) {
         savepoint = mark;
         keptInsideBefore = keptInside;
@@ -62,7 +62,7 @@ final class HeldWork extends LocalBranch {
         return savepoint;
     }
 
-    /** A statement of it, which must not outlive it: the next one works on the same connection. */
+    /** Tracks a statement to close when this work ends, because the next work uses the same connection. */
     void made(Statement statement) {
         made.add(statement);
     }
@@ -72,7 +72,7 @@ final class HeldWork extends LocalBranch {
             try {
                 statement.close();
             } catch (SQLException e) {
-                // Its connection may be gone, and it with that.
+                // The connection may be closed already, and the statement with it.
                 LOG.debug(
                         "Could not close a statement, transaction={}, branch={}",
                         key().transaction(),
@@ -105,7 +105,10 @@ final class HeldWork extends LocalBranch {
         }
     }
 
-    /** What was done since an earlier point is taken back, whoever has done it. */
+    /**
+     * Called for a rollback to an earlier point, which also undoes nested work. Marks the global transaction
+     * rollback-only if any nested work has succeeded since this work began.
+     */
     void goesBack() {
         if (held.keptInside() != keptInsideBefore) {
             scope().book()
@@ -117,7 +120,7 @@ final class HeldWork extends LocalBranch {
         }
     }
 
-    /** Runs something on the connection that is no statement of the application. */
+    /** Runs an operation other than an application statement, with exclusive use of the connection. */
     void onLine(Step step) throws SQLException {
         held.takeLine(this);
         try {
@@ -127,7 +130,7 @@ final class HeldWork extends LocalBranch {
         }
     }
 
-    /** Something on the connection. */
+    /** An operation on the held connection. */
     @FunctionalInterface
     interface Step {
         void run() throws SQLException;
@@ -199,7 +202,10 @@ final class HeldWork extends LocalBranch {
         }
     }
 
-    /** The server cannot say what a part of a transaction has written; what a query did write is kept. */
+    /**
+     * Keeps work that seems to only read, including any writes of its queries, because the server cannot report whether
+     * a part of a transaction has written.
+     */
     @Override
     void isLeftOpen() throws SQLException {
         if (seemsToRead) {

@@ -11,7 +11,7 @@ final class LargeObjects {
 
     private LargeObjects() {}
 
-    /** Judged by the text: a call inside a stored function is not seen. */
+    /** Checks only the SQL text, so a call inside a stored function is not detected. */
     static boolean areWrittenBy(String sql) {
         return WRITE.matcher(sql).find();
     }

@@ -11,14 +11,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** One local transaction of the application inside a global one, as its connection sees it. */
+/** A local transaction of the application inside a global transaction, as seen by its connection. */
 abstract sealed class LocalBranch permits EarlyBranch, HeldWork {
 
     private final BranchScope scope;
     private final BranchId name;
     private final BranchTransaction transaction;
 
-    /** {@code name}: as which it stands in the book of its scope. */
+    /** {@code name} is the id under which the scope's branch registry lists this transaction. */
     LocalBranch(BranchScope scope, BranchId name, BranchTransaction transaction) {
         this.scope = scope;
         this.name = name;
@@ -41,61 +41,67 @@ abstract sealed class LocalBranch permits EarlyBranch, HeldWork {
         return transaction;
     }
 
-    /** Where its statements go. */
+    /** Returns the connection that executes this transaction's statements. */
     abstract Connection connection();
 
     /**
-     * Ends it with its vote, or in what is held open.
+     * Ends the local transaction by voting, or by keeping its work in the held transaction.
      *
-     * @throws SQLException if it failed; it is rolled back then, and the branch is refused
+     * @throws SQLException on failure; the transaction is then rolled back, and the branch is refused
      */
     abstract void commit() throws SQLException;
 
-    /** The application rolls back. */
+    /** Rolls back at the application's request. */
     abstract void rollBack() throws SQLException;
 
-    /** The connection is given back with it open, as reads without a local transaction do where auto-commit is off. */
+    /**
+     * Called when the connection is closed with the transaction still open, as happens for reads outside a local
+     * transaction when auto-commit is off.
+     */
     abstract void isLeftOpen() throws SQLException;
 
-    /** Its connection is no longer there. */
+    /** Called when the connection is lost. */
     abstract void isLost();
 
-    /** This text is about to be executed; null if nobody knows what. */
+    /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
     void uses(@Nullable String sql) throws SQLException {
         transaction.uses(sql);
     }
 
-    /** A statement is sent now, and {@link #rests} follows whatever comes of it. */
+    /** Called before a statement is sent. {@link #rests} follows, whether or not the statement succeeds. */
     void runs(Statement statement) throws SQLException {
         transaction.runs(statement);
     }
 
-    /** No statement is under way. */
+    /** Records that no statement is in flight. */
     void rests() {
         transaction.rests();
     }
 
-    /** Whether its transaction was open and is no more. */
+    /** Whether the database transaction was open and has since ended. */
     boolean isGone() {
         return transaction.isGone();
     }
 
-    /** The driver's own connection was handed out. */
+    /** Records that the driver's connection was unwrapped. */
     final void isPassedBy() {
         transaction.isPassedBy();
     }
 
-    /** The server has counted rows that were written. */
+    /** Records that the server reported written rows. */
     final void hasWritten() {
         transaction.hasWritten();
     }
 
-    /** What to throw for a statement that failed. */
+    /** Returns the exception to throw for a failed statement. */
     final Exception explains(SQLException e) {
         return transaction.explains(e);
     }
 
-    /** Its transaction has ended under it, and nobody knows how: the whole must not commit. */
+    /**
+     * Handles a database transaction that ended unexpectedly with an unknown outcome: the global transaction must not
+     * commit.
+     */
     BranchRefusedException endedElsewhere() {
         transaction.isOver();
         setRollbackOnly();
@@ -113,7 +119,7 @@ abstract sealed class LocalBranch permits EarlyBranch, HeldWork {
         scope.book().rolledBack(name, LocalWorks.current());
     }
 
-    /** A failure of what the application asked for. */
+    /** Rethrows the failure, if any, of the operation that the application requested. */
     static void raise(@Nullable Exception problem) throws SQLException {
         if (problem instanceof SQLException failed) {
             throw failed;

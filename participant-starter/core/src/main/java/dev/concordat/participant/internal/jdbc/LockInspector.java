@@ -10,16 +10,17 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Looks at locks from outside, over phase two's connections. Thread-safe. */
+/** Inspects the locks of other sessions, using the connections of phase two. Thread-safe. */
 final class LockInspector {
 
     /**
-     * For each server process: for how long it waits, for what, and what is prepared at the end of the queue that it stands
-     * in. A prepared transaction has no process; its locks are told by the virtual transaction of its id's lock.
+     * Returns for each server process how long it has waited, for which tables, and the prepared transaction at the
+     * head of its wait chain. A prepared transaction has no process, so its locks are identified by the virtual
+     * transaction of the lock on its id.
      *
-     * <p>The estimated cost must stay below {@code jit_above_cost}, or the server compiles the query at every execution.
-     * The planner overestimates the recursion, so nothing expensive is computed per row of {@code queue}, and the subquery
-     * around the parameter keeps the estimate independent of the number of processes.
+     * <p>The estimated cost must stay below {@code jit_above_cost}, or the server compiles the query at every
+     * execution. The planner overestimates the recursion, so nothing expensive is computed per row of {@code queue},
+     * and the subquery around the parameter keeps the estimate independent of the number of processes.
      */
     static final String WAITS = """
             with recursive queue (root, pid) as (
@@ -85,11 +86,11 @@ final class LockInspector {
     }
 
     /**
-     * A process that waits.
+     * A server process that waits for a lock.
      *
-     * @param waited for how long; zero if the wait has only just begun
-     * @param tables as far as they can be told
-     * @param holder name of a prepared transaction at the end of its queue
+     * @param waited duration of the wait; zero if it has only just begun
+     * @param tables the affected tables, if they can be determined
+     * @param holder gid of a prepared transaction at the head of the wait chain
      */
     record Wait(
             int backend,
@@ -102,7 +103,7 @@ final class LockInspector {
         }
     }
 
-    /** Which of these processes wait for a lock. */
+    /** Returns the lock waits of these server processes. */
     List<Wait> waits(Collection<Integer> backends) {
         return jdbc.query(
                 WAITS,
@@ -114,12 +115,12 @@ final class LockInspector {
                 (Object) backends.toArray(new Integer[0]));
     }
 
-    /** Asks the server to cut off what a process does. */
+    /** Cancels the current statement of a server process. */
     void cancel(int backend) {
         jdbc.query("select pg_catalog.pg_cancel_backend(?)", row -> {}, backend);
     }
 
-    /** Tables that this process uses and in which an earlier branch of its transaction has prepared rows. */
+    /** Finds tables that this process uses and in which an earlier branch of its transaction has prepared rows. */
     Optional<Overlap> overlap(BranchKey key, int backend) {
         return jdbc
                 .query(
@@ -131,7 +132,7 @@ final class LockInspector {
                 .findFirst();
     }
 
-    /** Where two branches of one transaction met. */
+    /** The tables that two branches of one transaction have both used. */
     record Overlap(BranchKey key, String holder, String tables) {
 
         String explanation() {

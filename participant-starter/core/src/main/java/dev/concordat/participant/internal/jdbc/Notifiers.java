@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Functions and views of the database that may notify, by themselves or by what they call, judged by their text. SQL that
- * a function puts together while it runs is not seen. Thread-safe.
+ * Finds the database's functions and views that may send a notification, directly or through the objects that they use.
+ * The check is textual, so SQL that a function builds at run time is not detected. Thread-safe.
  */
 final class Notifiers {
 
@@ -30,10 +30,12 @@ final class Notifiers {
     /** The functions that notify, or run SQL from a string, which a parse tree does not show. */
     private static final String CALLS = "pg_notify|query_to_xml|query_to_xml_and_xmlschema";
 
-    /** The command in a body, dynamic SQL and dollar quotes included, but not a column of a table that is named. */
+    /**
+     * Also matches the NOTIFY command in a body, including dynamic SQL and dollar quotes, but not a qualified column.
+     */
     private static final Pattern IN_FUNCTION = Pattern.compile(BEFORE + CALLS + "|(?<!\\.)notify" + AFTER);
 
-    /** A view has no commands. */
+    /** A view cannot contain commands, so only function calls match. */
     private static final Pattern IN_VIEW = Pattern.compile(BEFORE + CALLS + AFTER);
 
     private static final long TRUSTED_NANOS = Duration.ofMinutes(1).toNanos();
@@ -69,7 +71,7 @@ final class Notifiers {
     private final AtomicBoolean refreshing = new AtomicBoolean();
     private final AtomicReference<@Nullable Known> known = new AtomicReference<>();
 
-    /** What stands in the catalogue under a name, in lower case; functions may share one. */
+    /** A catalog object's name and text, in lower case. Several functions may share a name. */
     record Text(String name, String text, boolean view) {
 
         boolean notifies() {
@@ -79,7 +81,7 @@ final class Notifiers {
 
     private record Known(@Nullable Pattern names, long at) {}
 
-    /** {@code nanos} is a monotonic clock: what was read is read again after a while. */
+    /** {@code nanos} is a monotonic clock, used to reload the catalog periodically. */
     Notifiers(DataSource phaseTwo, LongSupplier nanos) {
         this(phaseTwo, nanos, task -> {
             Thread thread = new Thread(task, "concordat-notifiers");
@@ -145,7 +147,7 @@ final class Notifiers {
                         Pattern.CASE_INSENSITIVE | Pattern.UNICODE_CASE);
     }
 
-    /** Whoever notifies by its text, and whoever names one of these. */
+    /** Returns the objects whose text notifies and, transitively, the objects that mention them. */
     static Set<String> closure(List<Text> texts) {
         Set<String> names = new HashSet<>();
         Predicate<Text> last = Text::notifies;

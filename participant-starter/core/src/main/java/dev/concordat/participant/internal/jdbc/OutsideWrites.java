@@ -14,18 +14,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What becomes of writes to a DataSource that takes part, outside of any global transaction. Nothing is looked at until the
- * application is ready: what makes its schema or its first rows is none of its business. Thread-safe.
+ * Applies the policy for writes to a participating DataSource outside any global transaction. No check runs until the
+ * application is ready, so schema creation and initial data are exempt. Thread-safe.
  */
 public final class OutsideWrites {
 
-    /** How they are met. */
+    /** The policy for such writes. */
     public enum Mode {
-        /** They pass, and nothing is looked at. */
+        /** Writes are allowed and not checked. */
         ALLOW,
-        /** They pass, and each line of the application that makes some is named once. */
+        /** Writes are allowed, and each call site that writes is logged once. */
         WARN,
-        /** The server refuses them. */
+        /** The server rejects the writes. */
         REFUSE
     }
 
@@ -39,7 +39,7 @@ public final class OutsideWrites {
     private final ExpiringCache<String, Long> asked;
     private volatile boolean ready;
 
-    /** {@code nanos} is a monotonic clock: a line is named again after a day. */
+    /** {@code nanos} is a monotonic clock, used to log a call site again after a day. */
     public OutsideWrites(Mode mode, CallSites sites, LongSupplier nanos) {
         this.mode = mode;
         this.sites = sites;
@@ -47,12 +47,12 @@ public final class OutsideWrites {
         this.asked = new ExpiringCache<>(MAX_SITES, KEPT, nanos);
     }
 
-    /** Whatever is written passes. */
+    /** Returns a policy that allows all writes. */
     static OutsideWrites allowed() {
         return new OutsideWrites(Mode.ALLOW, new CallSites(List.of()), () -> 0);
     }
 
-    /** From now on. */
+    /** Starts applying the policy. */
     public void applicationIsReady() {
         ready = true;
     }
@@ -62,7 +62,7 @@ public final class OutsideWrites {
         return ready && mode == Mode.REFUSE;
     }
 
-    /** What to tell the application instead of the server's own words; the same if it is about something else. */
+    /** Replaces the server's read-only error with an explanation of the policy. Returns other errors unchanged. */
     SQLException explained(SQLException failed) {
         return areRefused() && SqlStates.READ_ONLY_TRANSACTION.equals(failed.getSQLState())
                 ? new SQLException(
@@ -76,7 +76,7 @@ public final class OutsideWrites {
                 : failed;
     }
 
-    /** A statement has written, by the driver's word. */
+    /** Called when the driver reports that a statement has written. */
     void written() {
         if (ready && mode == Mode.WARN) {
             warn(sites.find());
@@ -84,8 +84,8 @@ public final class OutsideWrites {
     }
 
     /**
-     * A local transaction of which nobody knows that it has written is about to commit. The server is asked, less and less
-     * often for a line of the application that keeps reading: the first, second, fourth, eighth time and so on.
+     * Called before the commit of a local transaction that is not known to have written. Queries the server, with
+     * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
      */
     void committing(Connection connection) throws SQLException {
         if (!ready || mode != Mode.WARN) {

@@ -3,22 +3,25 @@ package dev.concordat.participant.internal.jdbc;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** The connection that the application got for a local transaction, which may go elsewhere. */
+/**
+ * The connection that the application acquired for a local transaction, which a held transaction may take over or
+ * replace.
+ */
 interface OwnConnection {
 
-    /** It, or what it will be once it is needed again. */
+    /** Returns the current connection, or the lazy one that has replaced it. */
     Connection present();
 
-    /** What the application has set on it. */
+    /** Returns the session state that the application has set. */
     SessionState session();
 
-    /** A transaction that is held open has it now. */
+    /** Gives up the connection to a held transaction. */
     void giveAway() throws SQLException;
 
     /**
-     * It is not needed, as there is an open transaction with one of its own.
+     * Returns the connection to its pool, because an existing held transaction has its own.
      *
-     * @throws SQLException if something was written on it unseen
+     * @throws SQLException if an unobserved write was made on it
      */
     void giveBack() throws SQLException;
 }

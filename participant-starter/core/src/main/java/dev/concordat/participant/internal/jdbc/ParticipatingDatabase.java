@@ -17,14 +17,14 @@ import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
- * A database that takes part, reached as one role: a resource with branches, a fence and connections of its own. Which
- * database it is, it learns from the server, as soon as that can be reached. Thread-safe.
+ * A participating database, accessed as one role, with its branch resource, fence table and own connections. Its
+ * identity is read from the server as soon as the server is reachable. Thread-safe.
  */
 public final class ParticipatingDatabase {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParticipatingDatabase.class);
 
-    /** Between two looks where nothing happens. What another instance has left there is found as late as that. */
+    /** The scan interval of an idle database, and so the delay in finding branches that another instance left there. */
     private static final Duration QUIET = Duration.ofSeconds(5);
 
     private final String source;
@@ -38,7 +38,7 @@ public final class ParticipatingDatabase {
     private volatile Seen seen = new Seen(true, Set.of(), System.nanoTime());
     private volatile boolean draining;
 
-    /** What the last look came to: whether anything of ours may be prepared, and all that is on the server, by its names. */
+    /** The result of the last scan: whether this participant may have prepared branches, and all gids on the server. */
     private record Seen(boolean any, Set<String> gids, long nanos) {}
 
     private ParticipatingDatabase(
@@ -58,15 +58,15 @@ public final class ParticipatingDatabase {
         this.admission = admission;
     }
 
-    /** What is made from the connections of phase two. */
+    /** Creates the components that use the connections of phase two. */
     @FunctionalInterface
     public interface Parts {
 
-        /** How branches of this database are finished. */
+        /** Creates the resource that finishes this database's branches. */
         PostgresBranchResource resource(DataSource phaseTwo);
     }
 
-    /** A database whose phase-two connections are not pooled. */
+    /** Creates a database whose phase-two connections are not pooled. */
     public static ParticipatingDatabase behind(
             String source,
             DataSource connections,
@@ -77,11 +77,11 @@ public final class ParticipatingDatabase {
     }
 
     /**
-     * A database of which nothing is known yet.
+     * Creates a database whose identity is not known yet.
      *
-     * @param source name of the DataSource bean that leads there, for people
-     * @param connections of phase two: in auto-commit mode, and never bound to a branch
-     * @param reconnect retires the pooled connections, so that new ones reach the server that the URL leads to now
+     * @param source name of the DataSource bean, for messages
+     * @param connections connections for phase two: in auto-commit mode, and never bound to a branch
+     * @param reconnect retires the pooled connections, so that new ones reach the server that the URL now resolves to
      */
     public static ParticipatingDatabase behind(
             String source,
@@ -131,7 +131,9 @@ public final class ParticipatingDatabase {
         return known != null && !known.standby();
     }
 
-    /** Whether it is now somebody else who works there: what was known of whom he may act for is void. */
+    /**
+     * Stores the metadata and returns whether the database or role has changed, which invalidates cached memberships.
+     */
     private static boolean learn(
             String source, AtomicReference<@Nullable ConnectionMetadata> known, ConnectionMetadata now) {
         ConnectionMetadata before = known.getAndSet(now);
@@ -146,20 +148,20 @@ public final class ParticipatingDatabase {
         return before != null && !before.worksAs(now);
     }
 
-    /** Name of the DataSource bean that leads here. */
+    /** Returns the name of the DataSource bean. */
     public String source() {
         return source;
     }
 
-    /** Where phase two leads; empty as long as it has reached nothing. */
+    /** Returns the metadata of the last phase-two connection; empty until one has succeeded. */
     public Optional<ConnectionMetadata> introduction() {
         return Optional.ofNullable(introduction.get());
     }
 
     /**
-     * Asks where phase two leads now.
+     * Opens a phase-two connection and returns its current metadata.
      *
-     * @throws SQLException if that is out of reach
+     * @throws SQLException if the database is unreachable
      */
     public ConnectionMetadata introduce() throws SQLException {
         try (Connection connection = phaseTwo.getConnection()) {
@@ -167,7 +169,7 @@ public final class ParticipatingDatabase {
         }
     }
 
-    /** Queries where phase two leads now; keeps what was known, and returns false, if the database is unreachable. */
+    /** Refreshes the metadata. If the database is unreachable, keeps the previous metadata and returns false. */
     public boolean refresh() {
         try {
             introduce();
@@ -194,30 +196,30 @@ public final class ParticipatingDatabase {
         return wasPrimary.get();
     }
 
-    /** Whether phase two leads to that database or to a physical copy of it. */
+    /** Whether phase two connects to that database or to a physical copy of it. */
     public boolean sharesOriginWith(DatabaseIdentity database) {
         ConnectionMetadata known = introduction.get();
         return known != null && known.database().sharesOriginWith(database);
     }
 
-    /** It did not answer; true the first time. */
+    /** Marks the database unreachable; returns false if it already was. */
     boolean isLost() {
         return lost.compareAndSet(false, true);
     }
 
-    /** It answered. */
+    /** Marks the database reachable. */
     void isFound() {
         if (lost.compareAndSet(true, false)) {
             LOG.info("A database is reachable again, dataSource={}", source);
         }
     }
 
-    /** What finishes branches there. */
+    /** Returns the resource that finishes this database's branches. */
     public PostgresBranchResource resource() {
         return resource;
     }
 
-    /** What is prepared here for this participant and cannot be ended by it, with what to do. */
+    /** Describes this participant's prepared branches that it is not allowed to finish, each with a remedy. */
     public List<String> unfinishable() {
         return resource.unfinishable();
     }
@@ -226,12 +228,14 @@ public final class ParticipatingDatabase {
         return admission;
     }
 
-    /** Whether phase two leads to that database. */
+    /** Whether phase two connects to that database. */
     boolean isAt(DatabaseIdentity database) {
         return introduction().filter(known -> known.database().equals(database)).isPresent();
     }
 
-    /** Whether phase two leads to a primary, and may finish there what the role of {@code session} prepares. */
+    /**
+     * Whether phase two connects to a primary and may finish transactions that the role of {@code session} prepares.
+     */
     boolean canFinishFor(ConnectionMetadata session) {
         return introduction()
                 .filter(known -> !known.standby())
@@ -239,7 +243,7 @@ public final class ParticipatingDatabase {
                 .isPresent();
     }
 
-    /** What somebody has just found prepared on the server, by its names; null if nobody could look. */
+    /** Records the gids that a scan has just found on the server; null if the scan failed. */
     public void saw(@Nullable Collection<String> gids) {
         seen = new Seen(
                 gids == null || resource.isAnyOurs(gids),
@@ -247,17 +251,19 @@ public final class ParticipatingDatabase {
                 System.nanoTime());
     }
 
-    /** Has the callbacks run that wait here for branches which other instances have ended, as far as the last look tells. */
+    /** Runs the deferred callbacks of branches that, according to the last scan, other instances have finished. */
     public void hearOfOutcomes() {
         resource.hearOfOutcomes(seen.gids());
     }
 
-    /** Whether something of this participant may be prepared here: the last look found some, or there was none. */
+    /**
+     * Whether this participant may have prepared branches here: the last scan found some, or there is no scan result.
+     */
     public boolean mayWait() {
         return seen.any();
     }
 
-    /** Whether the next regular look may tell anything new; where nothing happens, one in a while is enough. */
+    /** Whether the next regular scan may find a change. An idle database needs only an occasional scan. */
     public boolean isWorthALook() {
         ConnectionMetadata known = introduction.get();
         return known == null
@@ -271,7 +277,7 @@ public final class ParticipatingDatabase {
         this.draining = draining;
     }
 
-    /** What waits here for its decision; not as long as usual while slots are short. */
+    /** Lists the branches that wait for their decision. Their timeouts are shortened while slots are scarce. */
     List<InDoubtBranch> inDoubt() {
         if (!draining && !mayWait()) {
             return resource.held().waiting();
@@ -282,7 +288,7 @@ public final class ParticipatingDatabase {
                 : resource.inDoubt(usually -> resource.slots().timeout(known.database(), usually));
     }
 
-    /** Connections of phase two. */
+    /** Returns the DataSource of phase two. */
     public DataSource phaseTwo() {
         return phaseTwo;
     }

@@ -28,7 +28,7 @@ import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Branches that are prepared transactions of one PostgreSQL database. */
+/** The {@link BranchResource} for the prepared transactions of one PostgreSQL database. */
 public final class PostgresBranchResource implements BranchResource {
 
     private static final int MAX_REMEMBERED = 10_000;
@@ -52,7 +52,7 @@ public final class PostgresBranchResource implements BranchResource {
     private final ExpiringCache<BranchKey, String> remembered =
             new ExpiringCache<>(MAX_REMEMBERED, KEPT, System::nanoTime);
 
-    /** Of an instance that holds nothing open, and has slots without end. */
+    /** Creates a resource that holds no transactions open and does not limit slots. */
     public PostgresBranchResource(
             DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, DeferredCallbacks callbacks) {
         this(
@@ -64,7 +64,7 @@ public final class PostgresBranchResource implements BranchResource {
                 new SlotGate(new SlotGate.Bounds(0, Duration.ZERO, Duration.ZERO)));
     }
 
-    /** With connections of phase two: in auto-commit mode, and never bound to a branch. */
+    /** The connections of {@code phaseTwo} must be in auto-commit mode and never bound to a branch. */
     public PostgresBranchResource(
             DataSource phaseTwo,
             Gid.Owner owner,
@@ -87,7 +87,7 @@ public final class PostgresBranchResource implements BranchResource {
         this.settlement = new Settlement(prepared, journal, server, barrier, callbacks, held, this::slotIsFree);
     }
 
-    /** Saves the look-up when the outcome comes to the instance that prepared; nothing depends on it. */
+    /** Caches the gid, which saves a lookup if the order reaches the preparing instance. Only an optimization. */
     void remember(Gid gid) {
         remembered.put(gid.key(), gid.format());
     }
@@ -97,10 +97,10 @@ public final class PostgresBranchResource implements BranchResource {
     }
 
     /**
-     * Coordinators tell an outcome to any instance: callbacks that wait here for one that another was told hear of it now.
-     * Asks only if there are such.
+     * Runs the deferred callbacks of branches that another instance has finished, since coordinators deliver an order
+     * to any instance. Queries the database only if callbacks are waiting.
      *
-     * @param prepared names of what was found prepared last: that is not over
+     * @param prepared the gids from the last scan, whose branches are not finished yet
      */
     void hearOfOutcomes(Set<String> prepared) {
         if (!callbacks.mayWait()) {
@@ -116,7 +116,7 @@ public final class PostgresBranchResource implements BranchResource {
         }
     }
 
-    /** The mark of another instance that holds a transaction open in this database. */
+    /** Returns the mark of another instance that holds this transaction open in this database. */
     public Optional<String> holderElsewhere(TransactionId transaction) {
         String begins = HeldTransactions.markOf(transaction);
         return jdbc
@@ -131,17 +131,17 @@ public final class PostgresBranchResource implements BranchResource {
                 .findFirst();
     }
 
-    /** What this instance holds open. */
+    /** Returns the transactions that this instance holds open. */
     public HeldTransactions held() {
         return held;
     }
 
-    /** The role that has prepared a branch, whoever that is. */
+    /** Returns the role that owns the branch's prepared transaction, which may be any role. */
     Optional<String> ownerOf(BranchKey key) {
         return prepared.find(key).map(PreparedTransactions.Found::owner);
     }
 
-    /** Whether a tombstone of this branch is here. */
+    /** Whether this database has a tombstone for the branch. */
     boolean isAborted(BranchKey key) {
         return journal.find(key).filter(kind -> kind == FenceKind.TOMBSTONE).isPresent();
     }
@@ -172,7 +172,7 @@ public final class PostgresBranchResource implements BranchResource {
         return journal.find(key).<BranchEvidence>map(BranchEvidence.Fenced::new).orElseGet(BranchEvidence.Nothing::new);
     }
 
-    /** Where the fence row of a branch goes. */
+    /** Returns the table for the branches' fence rows. */
     FenceTable fence() {
         return fence.get();
     }
@@ -197,12 +197,12 @@ public final class PostgresBranchResource implements BranchResource {
         return slots;
     }
 
-    /** Phase two has reached this database. */
+    /** Records the database that a phase-two connection has reached. */
     void isAt(DatabaseIdentity reached) {
         server.reached(reached);
     }
 
-    /** The connection that phase two is about to use leads to a standby. */
+    /** Records that the connection that phase two is about to use has reached a standby. */
     void isAtStandby() {
         server.reachedStandby();
     }
@@ -214,19 +214,19 @@ public final class PostgresBranchResource implements BranchResource {
         }
     }
 
-    /** Rolls back what was prepared for a trial only. */
+    /** Rolls back a transaction that was prepared only as a trial. */
     void rollBack(String gid) {
         prepared.rollBack(gid, null);
         slotIsFree(gid, false);
     }
 
-    /** Whether a branch that rolls back has met rows of one of its own transaction that was prepared here before. */
+    /** Finds tables shared between a branch that is rolling back and an earlier prepared branch of its transaction. */
     Optional<LockInspector.Overlap> overlap(BranchKey key, int backend) {
         boolean first = !remembered.any(other -> other.transaction().equals(key.transaction()));
         return first ? Optional.empty() : looks.overlap(key, backend);
     }
 
-    /** What is prepared for this participant and cannot be ended by it, with what to do, oldest first. */
+    /** Describes this participant's prepared branches that it is not allowed to finish, with remedies, oldest first. */
     public List<String> unfinishable() {
         return prepared.foreign().stream()
                 .map(found -> found.gid() + ": prepared, owner " + found.owner() + ", this service is " + found.self()
@@ -243,7 +243,7 @@ public final class PostgresBranchResource implements BranchResource {
         return prepared.isPrepared(gid.format()) && barrier.await() && server.isOnePrimarySince(mark);
     }
 
-    /** Whether one of these names of prepared transactions is this participant's. */
+    /** Whether any of these gids belongs to this participant. */
     boolean isAnyOurs(Collection<String> gids) {
         return gids.stream().anyMatch(prepared::isOurs);
     }
@@ -254,8 +254,8 @@ public final class PostgresBranchResource implements BranchResource {
     }
 
     /**
-     * {@code patience} says how long what was prepared here waits, given how long it was to wait. Other instances know how long
-     * decisions about theirs take.
+     * {@code patience} maps the original timeout of a branch that this instance prepared to its effective timeout.
+     * Other branches keep theirs, because only the preparing instance knows how long its decisions take.
      */
     List<InDoubtBranch> inDoubt(UnaryOperator<Duration> patience) {
         List<InDoubtBranch> all = new ArrayList<>();
@@ -276,7 +276,7 @@ public final class PostgresBranchResource implements BranchResource {
                 return vote.get();
             }
         } else {
-            // Undone first: what is left behind in the fence would wait for it, or it for that.
+            // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
             held.decided(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
         }
         return settle(order, key, new PhaseTwoPlan(order, remembered.get(key).orElse(null)));
@@ -293,7 +293,7 @@ public final class PostgresBranchResource implements BranchResource {
                 Order.ABORT, key, PhaseTwoPlan.withdrawal(remembered.get(key).orElse(null)));
     }
 
-    /** What is not over stays remembered: the order may come again, to another instance. */
+    /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */
     private BranchAnswer settle(Order order, BranchKey key, PhaseTwoPlan plan) {
         BranchAnswer answer = settlement.of(order, key, plan);
         if (answer.result() == CommitResult.DONE || answer.result() == AbortResult.DONE) {

@@ -15,8 +15,9 @@ import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * As whom branches are prepared. A prepared transaction belongs to the role that is current at PREPARE, and only that one
- * can end it; so whatever the application has made itself, phase two's role is put back first. Thread-safe.
+ * Determines the role under which branches are prepared. A prepared transaction belongs to the role that is current at
+ * PREPARE, and only that role can finish it. The session therefore first switches back to the role of phase two,
+ * regardless of the role that the application has set. Thread-safe.
  */
 final class PrepareRole {
 
@@ -32,37 +33,40 @@ final class PrepareRole {
     private final LongSupplier nanos;
     private final AtomicReference<@Nullable Known> known = new AtomicReference<>();
 
-    /** What phase two's connections are, after their initialisation. */
+    /** The roles of the phase-two connections after their initialisation. */
     private record Standing(String login, String session, String current, boolean superuser) {}
 
-    /** What follows from that for the logins of the application; void together with it. */
+    /**
+     * The roles of phase two, and the statements derived from them per application login. Both are invalidated
+     * together.
+     */
     private record Known(Standing standing, ExpiringCache<String, PutBack> roles) {}
 
     /**
-     * What makes a session phase two's again.
+     * The statements that switch a session back to the role of phase two.
      *
-     * @param authorization as whom it is authorized then; null if unknown
-     * @param session the statement that authorizes it so
-     * @param role the statement that puts the role back
+     * @param authorization the resulting session authorization; null if unknown
+     * @param session the statement that sets that authorization
+     * @param role the statement that sets the role
      */
     record PutBack(@Nullable String authorization, String session, String role) {
 
-        /** Without what changes nothing, given the authorization that the server has reported; of the role it reports none. */
+        /** Omits the authorization statement if the server already reports that value. It never reports the role. */
         String sql(@Nullable String reported) {
             return reported != null && reported.equals(authorization) ? role : session + role;
         }
     }
 
-    /** {@code nanos} is a monotonic clock: what was granted is looked at again now and then. */
+    /** {@code nanos} is a monotonic clock, used to recheck grants periodically. */
     PrepareRole(DataSource phaseTwo, LongSupplier nanos) {
         this.jdbc = new JdbcTemplate(phaseTwo);
         this.nanos = nanos;
     }
 
     /**
-     * The statements that put the role back on a connection that was opened as {@code login}; null if unknown.
+     * Returns the statements that reset the role on a connection opened as {@code login}, which is null if unknown.
      *
-     * @throws UnfinishableException if phase two could not end what is then prepared
+     * @throws UnfinishableException if phase two could not finish the resulting prepared transaction
      */
     PutBack roleFor(@Nullable String login) throws SQLException {
         Known now = known();
@@ -83,7 +87,7 @@ final class PrepareRole {
         return putBack;
     }
 
-    /** Roles may have been granted or changed. */
+    /** Clears the cache, because roles may have been granted or changed. */
     void forget() {
         known.set(null);
     }
@@ -128,7 +132,7 @@ final class PrepareRole {
         return '"' + role.replace("\"", "\"\"") + '"';
     }
 
-    /** What was prepared could not be ended. */
+    /** Thrown if phase two would not be allowed to finish the prepared transaction. */
     static final class UnfinishableException extends SQLException {
 
         private static final long serialVersionUID = 1L;

@@ -19,8 +19,9 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.StatementCallback;
 
 /**
- * What is prepared in this database by this participant, whatever role it belongs to: one that we may not end is there
- * nevertheless. Never looks at, nor touches, another participant's.
+ * Lists and finishes this participant's prepared transactions in one database. Lists include those of every role,
+ * because a transaction that this service may not finish still exists. Those of other participants are never returned
+ * or changed.
  */
 final class PreparedTransactions {
 
@@ -41,7 +42,7 @@ final class PreparedTransactions {
     private final Gid.Owner owner;
     private final ExpiringCache<String, Boolean> warned;
 
-    /** {@code nanos} is a monotonic clock: one that stays is spoken of again after a day. */
+    /** {@code nanos} is a monotonic clock, used to repeat the warning about an unfinishable branch after a day. */
     PreparedTransactions(DataSource phaseTwo, Gid.Owner owner, LongSupplier nanos) {
         this.warned = new ExpiringCache<>(MAX_WARNED, KEPT, nanos);
         this.jdbc = new JdbcTemplate(phaseTwo);
@@ -51,10 +52,10 @@ final class PreparedTransactions {
     /**
      * A prepared transaction.
      *
-     * @param owner role that it belongs to
-     * @param self role that this service is
-     * @param ours whether this role can end it
-     * @param oursAsMember whether this role can make itself the owner
+     * @param owner role that owns it
+     * @param self role of this service
+     * @param ours whether this service's role can finish it
+     * @param oursAsMember whether this service's role can switch to the owner
      */
     record Found(String gid, String owner, String self, boolean ours, boolean oursAsMember) {
 
@@ -62,7 +63,7 @@ final class PreparedTransactions {
             return !ours && !oursAsMember;
         }
 
-        /** The role to take on to end it; null if there is no need. */
+        /** Returns the role to switch to before finishing the transaction; null if no switch is needed. */
         @Nullable
         String role() {
             return ours || !oursAsMember ? null : owner;
@@ -98,7 +99,7 @@ final class PreparedTransactions {
                 .toList();
     }
 
-    /** Those of this participant that this service may not end, oldest first. */
+    /** Returns this participant's prepared transactions that this service may not finish, oldest first. */
     List<Found> foreign() {
         return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.prefix(owner)).stream()
                 .filter(found ->

@@ -5,8 +5,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * Keeps statements outside of a local transaction from writing, by the server: whatever they call, copy or explain. A
- * setting of the session, so that it also holds for those that pass us by on the driver's own connection.
+ * Makes the server reject writes by statements outside a local transaction, including writes through functions, COPY or
+ * EXPLAIN. It uses a session setting, which also covers statements on the unwrapped driver connection.
  */
 final class ReadOnlySession {
 
@@ -25,7 +25,7 @@ final class ReadOnlySession {
         return ours;
     }
 
-    /** One round trip the first time, none after it. */
+    /** Makes the session read-only. Takes one round trip the first time and none afterwards. */
     void on() throws SQLException {
         boolean known = driver.setting(SETTING) != null;
         boolean set = "on".equals(driver.setting(SETTING));
@@ -36,17 +36,17 @@ final class ReadOnlySession {
         ours = true;
     }
 
-    /** One round trip; for the transaction that begins with it, in which nothing has been done yet. */
+    /** Makes only the new transaction read-only, in one round trip. It must not have executed any statement yet. */
     void onForThisTransaction() throws SQLException {
         execute("set transaction read only");
     }
 
-    /** Whether the server says that somebody has switched it off meanwhile. */
+    /** Whether the server reports that read-only mode has since been switched off. */
     boolean wasSwitchedOff() {
         return ours && "off".equals(driver.setting(SETTING));
     }
 
-    /** One round trip if it was on. */
+    /** Ends read-only mode. Takes one round trip if it was on. */
     void off() throws SQLException {
         if (ours) {
             ours = false;
@@ -69,7 +69,7 @@ final class ReadOnlySession {
         }
     }
 
-    /** As {@link #off}; a connection on which that fails must not go back to its pool. */
+    /** As {@link #off}, but aborts the connection on failure, because it must not return to its pool. */
     void offOrAbort() throws SQLException {
         try {
             if (ours && !connection.isClosed()) {

@@ -7,7 +7,7 @@ import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** What is told to people about work that cannot be part of a global transaction: the reason, and what to do. */
+/** Creates the exceptions for work that cannot be part of a global transaction, each with the reason and a remedy. */
 final class Refusals {
 
     private Refusals() {}
@@ -109,7 +109,7 @@ final class Refusals {
                 key.transaction(), "branch " + key.branch() + " has already ended; this work came too late", cause);
     }
 
-    /** A failure of PREPARE in the user's terms, where it can be told; else as it is. */
+    /** Translates a PREPARE failure into the user's terms if it is recognized, and otherwise returns it unchanged. */
     static Exception explained(BranchKey key, SQLException e) {
         String message = String.valueOf(e.getMessage());
         if (e instanceof PrepareRole.UnfinishableException) {

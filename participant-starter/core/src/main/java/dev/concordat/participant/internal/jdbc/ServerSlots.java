@@ -8,8 +8,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The claims on one database server, and who waits for a slot there. By a lock and not by a monitor: until Java 24 a virtual
- * thread that waits in a monitor keeps its carrier, and phase two, which frees the slots, would find none. Thread-safe.
+ * Guards the {@link SlotClaims} of one database server and lets threads wait for a slot. It uses a lock rather than a
+ * monitor: before Java 24, a virtual thread that waits in a monitor pins its carrier, and phase two, which frees the
+ * slots, would find no carrier. Thread-safe.
  */
 final class ServerSlots {
 
@@ -19,10 +20,10 @@ final class ServerSlots {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** Not those in the queue of the condition: whenever they look around, they are not in it. With the lock held. */
+    /** Counted separately, because waiters leave the condition's queue whenever they recheck. Guarded by the lock. */
     private int waiting;
 
-    /** At most {@code mostWaiting} wait at once; {@code shortage} is told whenever somebody does. */
+    /** At most {@code mostWaiting} threads wait concurrently; {@code shortage} runs whenever a thread waits. */
     ServerSlots(SlotClaims claims, int mostWaiting, Runnable shortage) {
         this.claims = claims;
         this.mostWaiting = mostWaiting;
@@ -38,7 +39,7 @@ final class ServerSlots {
         }
     }
 
-    /** What is known now. */
+    /** Applies a function to the current claims under the lock. */
     <T> T ask(Function<SlotClaims, T> question) {
         lock.lock();
         try {
@@ -48,7 +49,7 @@ final class ServerSlots {
         }
     }
 
-    /** Something has happened; whoever waits looks whether it helps. */
+    /** Updates the claims and wakes all waiting threads to recheck. */
     void tell(Consumer<SlotClaims> news) {
         lock.lock();
         try {
@@ -62,9 +63,9 @@ final class ServerSlots {
     /**
      * Waits until a branch may begin.
      *
-     * @param before how many branches its transaction has already
-     * @param then what to do at that moment, before anybody else may
-     * @return false if none may within that time, too many wait already, or the thread was interrupted
+     * @param before number of branches that its transaction already has
+     * @param then runs at that moment under the lock, before any other thread is admitted
+     * @return false if the wait timed out, too many threads are already waiting, or the thread was interrupted
      */
     boolean await(int before, Duration longest, Consumer<SlotClaims> then) {
         lock.lock();

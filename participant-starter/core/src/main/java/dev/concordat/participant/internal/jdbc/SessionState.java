@@ -3,10 +3,10 @@ package dev.concordat.participant.internal.jdbc;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an application has set on a session beyond a transaction, as far as it went through its connection.
+ * The session state that outlives a transaction and that the application has set through its connection.
  *
- * @param schema by {@code setSchema}; null: it has set none
- * @param touched whether anything else was set
+ * @param schema the schema set by {@code setSchema}; null if none was set
+ * @param touched whether any other state was set
  */
 record SessionState(@Nullable String schema, boolean touched) {
 

@@ -18,7 +18,10 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 
-/** Carries out orders about what is prepared in one database, step by step as {@link PhaseTwoPlan} says. Thread-safe. */
+/**
+ * Executes orders for the prepared branches of one database, by following the steps of a {@link PhaseTwoPlan}.
+ * Thread-safe.
+ */
 final class Settlement {
 
     private final PreparedTransactions prepared;
@@ -29,7 +32,7 @@ final class Settlement {
     private final HeldTransactions held;
     private final BiConsumer<String, Boolean> freed;
 
-    /** {@code freed} is told which prepared transaction has ended, and whether it is committed. */
+    /** {@code freed} receives the gid of each finished transaction and whether it was committed. */
     Settlement(
             PreparedTransactions prepared,
             FenceJournal journal,
@@ -47,7 +50,7 @@ final class Settlement {
         this.freed = freed;
     }
 
-    /** Carries out one order about one branch. */
+    /** Executes one order for one branch. */
     BranchAnswer of(Order order, BranchKey key, PhaseTwoPlan plan) {
         long mark = server.mark();
         try {
@@ -88,8 +91,9 @@ final class Settlement {
     }
 
     /**
-     * Why the answer must not be given yet; null if it may. A yes vote and {@code done} must survive a failover. Our own write
-     * has waited for the synchronous standbys; evidence that another session wrote may not have.
+     * Returns the reason why the result must not be reported yet; null if it may. A yes vote and {@code done} must
+     * survive a failover. Our own write has waited for the synchronous standbys; evidence that another session wrote
+     * may not have.
      */
     private @Nullable String doubtAbout(BranchAction.Answer answer, boolean replicated, long mark) {
         boolean promises = answer.result() == Vote.PREPARED
@@ -124,10 +128,10 @@ final class Settlement {
     }
 
     /**
-     * Has the callbacks run that wait here for branches which another instance was told to end. Only a fence row proves that
-     * one is over: where there is none, it may be about to be prepared, or to leave its tombstone.
+     * Runs the deferred callbacks of branches whose order went to another instance. Only a fence row proves that a
+     * branch is finished: without one, it may be about to be prepared or to get its tombstone.
      *
-     * @return those that are over
+     * @return the finished branches
      */
     Set<BranchKey> hear(Collection<BranchKey> awaited) {
         Map<BranchKey, FenceKind> over = journal.findAll(awaited);
@@ -135,7 +139,7 @@ final class Settlement {
         return over.keySet();
     }
 
-    /** {@code replicated}: the move was a write of ours that waited for the synchronous standbys, if there are any. */
+    /** {@code replicated} means that the action was our own write and waited for any synchronous standbys. */
     private record Performed(PhaseTwoPlan.Effect effect, boolean replicated) {}
 
     private Performed perform(BranchAction move, BranchKey key, String gid, @Nullable String role) {
@@ -156,7 +160,7 @@ final class Settlement {
             return new Performed(PhaseTwoPlan.Effect.DONE, replicated);
         } catch (DataAccessException e) {
             return switch (SqlStates.of(e)) {
-                // Not ours to end: whose it is, the next look tells.
+                // The transaction is gone or belongs to another role; the next query shows which.
                 case SqlStates.UNDEFINED_OBJECT, SqlStates.INSUFFICIENT_PRIVILEGE ->
                     new Performed(PhaseTwoPlan.Effect.OVERTAKEN, false);
                 case SqlStates.NOT_IN_PREREQUISITE_STATE -> new Performed(PhaseTwoPlan.Effect.BUSY, false);

@@ -8,8 +8,8 @@ import javax.sql.DataSource;
 import org.postgresql.PGConnection;
 
 /**
- * Whether a pooler between us and the server gives every transaction another session, as PgBouncer does in transaction mode.
- * What is set for a session then holds for strangers, and not for the statements that it was set for.
+ * Detects a connection pooler that gives each transaction a different server session, as PgBouncer does in transaction
+ * mode. A session setting then affects other clients instead of the statements that it was meant for.
  */
 public final class SharedSessions {
 
@@ -18,11 +18,11 @@ public final class SharedSessions {
     private SharedSessions() {}
 
     /**
-     * To be asked behind a pooler only, whose clients are at rest as a rule: two of them who are there at once share a process
-     * then, or one of them changes it.
+     * Checks whether two concurrent connections share a server process, or one of them changes its process. Call this
+     * only behind a pooler; it assumes that the pooler's clients are mostly idle.
      *
-     * @param connections in auto-commit mode, two at least
-     * @throws SQLException if two cannot be had, or the server does not answer
+     * @param connections provides at least two connections in auto-commit mode
+     * @throws SQLException if two connections are not available, or the server does not respond
      */
     public static boolean areGivenBy(DataSource connections) throws SQLException {
         try (Connection one = connections.getConnection();

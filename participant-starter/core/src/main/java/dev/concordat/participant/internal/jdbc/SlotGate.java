@@ -16,8 +16,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where branches get their slots for prepared transactions, before their work begins: by {@link SlotClaims}, for each server,
- * as all its databases share them. One of a service. Costs no round trip. Thread-safe.
+ * Grants branches their prepared-transaction slots before their work begins. It keeps one {@link SlotClaims} per
+ * server, because all databases of a server share the slots. A service has one gate, and a claim costs no round trip.
+ * Thread-safe.
  */
 public final class SlotGate {
 
@@ -31,19 +32,19 @@ public final class SlotGate {
     private final Semaphore shortages = new Semaphore(0);
 
     /**
-     * What bounds it.
+     * The limits of the gate.
      *
-     * @param reserve slots that are left alone
-     * @param longest wait for a slot
-     * @param patience how long, at least, a prepared branch may wait for its decision while slots are short
-     * @param mostWaiting at once for a slot of one server: each keeps a thread of the web server, and the calls of phase two,
-     *     which free the slots, need one too
+     * @param reserve number of slots that are never claimed
+     * @param longest maximum wait for a slot
+     * @param patience minimum time that a prepared branch may wait for its decision while slots are scarce
+     * @param mostWaiting maximum number of concurrent waiters per server. Each occupies a web server thread, and the
+     *     phase-two callbacks that free the slots need one too
      */
     public record Bounds(int reserve, Duration longest, Duration patience, int mostWaiting) {
 
         private static final int USUALLY_WAITING = 50;
 
-        /** With a quarter of the threads that web servers usually have. */
+        /** Limits the waiters to a quarter of a typical web server's threads. */
         public Bounds(int reserve, Duration longest, Duration patience) {
             this(reserve, longest, patience, USUALLY_WAITING);
         }
@@ -54,10 +55,10 @@ public final class SlotGate {
     }
 
     /**
-     * What was found prepared on a server.
+     * The result of scanning a server's prepared transactions.
      *
-     * @param slots that it has
-     * @param gids names of what is prepared, in all its databases
+     * @param slots the server's total number of slots
+     * @param gids names of the prepared transactions in all its databases
      */
     public record Seen(int slots, List<String> gids) {}
 
@@ -69,9 +70,9 @@ public final class SlotGate {
     }
 
     /**
-     * Learns from a look at the server that somebody takes anyway.
+     * Runs a scan that the caller needs anyway, and updates the server's claims from it.
      *
-     * @param seen what is prepared there, by what was found
+     * @param seen extracts the prepared transactions from the scan's result
      */
     public <T> T look(DatabaseIdentity database, Supplier<T> reading, Function<T, Seen> seen) {
         ServerSlots server = at(database);
@@ -88,13 +89,16 @@ public final class SlotGate {
         }
     }
 
-    /** Waits until branches wait for a slot, at whichever server. */
+    /** Blocks until a branch waits for a slot on any server. */
     public void awaitShortage() throws InterruptedException {
         shortages.acquire();
         shortages.drainPermits();
     }
 
-    /** Looks once more if branches wait there: what another instance of this service has ended, nobody tells this one. */
+    /**
+     * Runs an extra scan if branches wait for a slot there, because this instance is not notified when another instance
+     * of the service finishes a branch.
+     */
     public void glance(DatabaseIdentity database, Supplier<Seen> reading) {
         ServerSlots server = at(database);
         if (!server.isWaitedFor() || !server.ask(SlotClaims::lookBegins)) {
@@ -108,7 +112,7 @@ public final class SlotGate {
         }
     }
 
-    /** How claims take in what was seen. */
+    /** Applies the result of a scan to the claims. */
     private interface Lesson {
         void on(SlotClaims claims, int slots, List<String> gids);
     }
@@ -124,16 +128,16 @@ public final class SlotGate {
     }
 
     /**
-     * Waits until a branch could begin in one of them, and claims nothing: for who would otherwise wait with a connection in
-     * hand.
+     * Waits until a branch could begin in one of the databases, without claiming a slot. This is for callers that would
+     * otherwise wait while holding a connection.
      *
-     * @param any databases that it may turn out to be in; at least one
-     * @param before how many branches its transaction has already
-     * @return why it cannot, or null
+     * @param any the databases that the branch may use; at least one
+     * @param before number of branches that its transaction already has
+     * @return the reason why the branch cannot begin, or null if it can
      */
     public @Nullable String refusal(Collection<DatabaseIdentity> any, int before) {
         List<ServerSlots> all = any.stream().map(this::at).distinct().toList();
-        // One that is short keeps nobody from another that is not.
+        // A server that is low on slots must not block access to another that has free slots.
         boolean free = all.stream().anyMatch(server -> server.await(before, Duration.ZERO, none -> {}))
                 || all.stream()
                         .anyMatch(
@@ -142,9 +146,9 @@ public final class SlotGate {
     }
 
     /**
-     * Claims a slot, and waits for one if need be.
+     * Claims a slot, waiting for one if necessary.
      *
-     * @throws BranchRefusedException if none comes free in time
+     * @throws BranchRefusedException if no slot becomes free in time
      */
     Slot claim(DatabaseIdentity database, TransactionId transaction, int before, Duration timeLeft) {
         ServerSlots server = at(database);
@@ -159,32 +163,32 @@ public final class SlotGate {
         return "the database server is low on slots for prepared transactions; " + REMEDY;
     }
 
-    /** Phase two has ended what was prepared there under this name. */
+    /** Records that phase two has finished the prepared transaction with this gid. */
     void ended(DatabaseIdentity database, String gid, boolean committed) {
         at(database).tell(claims -> claims.ended(gid, committed, System.nanoTime()));
     }
 
-    /** Whether a new transaction would find a slot there, for people who look on. */
+    /** Whether a new transaction would get a slot on that server. Has no side effects, for monitoring. */
     public boolean admits(DatabaseIdentity database) {
         return at(database).ask(SlotClaims::admits);
     }
 
-    /** Whether nothing is prepared or worked on there, as far as is known. */
+    /** Whether that server has no known prepared or active branches. */
     boolean isQuiet(DatabaseIdentity database) {
         return at(database).ask(SlotClaims::isQuiet);
     }
 
-    /** How long a branch that is prepared there may wait for its decision. */
+    /** Returns how long a branch that is prepared on that server may wait for its decision. */
     Duration timeout(DatabaseIdentity database, Duration usually) {
         return at(database).ask(claims -> claims.timeout(usually));
     }
 
-    /** A branch that is not to be prepared, as far as anybody knows. */
+    /** Returns a placeholder slot for a branch that is not expected to be prepared. */
     static Slot none() {
         return new Slot(new ServerSlots(new SlotClaims(0, Duration.ZERO), 0, () -> {}));
     }
 
-    /** Of one branch, from before its work until nothing of it is prepared. */
+    /** The slot of one branch, held from before its work begins until it has no prepared transaction. */
     static final class Slot {
 
         private final ServerSlots server;
@@ -196,12 +200,12 @@ public final class SlotGate {
             this.server = server;
         }
 
-        /** There is a branch that will say when it is over. */
+        /** Records that a branch now owns the slot and will release it. */
         void isTaken() {
             taken = true;
         }
 
-        /** No branch has come of it, unless it is taken. */
+        /** Releases the slot unless a branch has taken it. */
         void giveBack() {
             if (!taken) {
                 isOver();
@@ -209,9 +213,9 @@ public final class SlotGate {
         }
 
         /**
-         * Runs what prepares.
+         * Runs the PREPARE statement.
          *
-         * @throws BranchRefusedException if the server has no room for it; nothing is prepared
+         * @throws BranchRefusedException if the server has no free slot; nothing is prepared then
          */
         void prepare(BranchKey key, String gid, Preparation preparation) throws SQLException {
             server.tell(claims -> {
@@ -233,7 +237,7 @@ public final class SlotGate {
             }
         }
 
-        /** Its work is prepared, and phase two will say when it is not any more. */
+        /** Records that the branch is prepared. Phase two releases the slot later. */
         void isPrepared() {
             server.tell(claims -> {
                 if (!over && asked != null) {
@@ -243,7 +247,7 @@ public final class SlotGate {
             });
         }
 
-        /** Its work has ended. Nothing happens if it is prepared, or the second time. */
+        /** Releases the slot when the work has ended. Does nothing if the branch is prepared, or on a repeated call. */
         void isOver() {
             server.tell(claims -> {
                 if (over) {
@@ -258,7 +262,7 @@ public final class SlotGate {
         }
     }
 
-    /** Sends what prepares. */
+    /** Sends the PREPARE statement. */
     @FunctionalInterface
     interface Preparation {
         void run() throws SQLException;

@@ -3,7 +3,7 @@ package dev.concordat.participant.internal.jdbc;
 import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
-/** The conditions by which PostgreSQL's answers are told apart. */
+/** The SQLSTATE codes by which PostgreSQL's errors are classified. */
 final class SqlStates {
 
     static final String UNDEFINED_OBJECT = "42704";
@@ -21,7 +21,7 @@ final class SqlStates {
 
     private SqlStates() {}
 
-    /** The SQLSTATE at the bottom of an exception; the empty string if there is none. */
+    /** Returns the first SQLSTATE in an exception's cause chain; the empty string if there is none. */
     static String of(@Nullable Throwable thrown) {
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof SQLException sql && sql.getSQLState() != null) {
@@ -32,8 +32,8 @@ final class SqlStates {
     }
 
     /**
-     * Whether the statement may have been carried out nevertheless: the connection broke, or the server went down and
-     * came back (which may well keep what was being prepared).
+     * Whether the statement may have been executed despite the error: the connection broke, or the server went down,
+     * and the prepared transaction may survive its restart.
      */
     static boolean isOutcomeUnknown(SQLException e) {
         String state = of(e);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Optional;
 
-/** Reads each text of SQL once, as long as there are not too many of them and it is not too long ago. Thread-safe. */
+/** Caches the {@link SqlTraits} of each SQL text, with a size limit and an expiry. Thread-safe. */
 final class SqlTexts {
 
     private static final int MAX_REMEMBERED = 2_000;
@@ -24,7 +24,7 @@ final class SqlTexts {
         return found;
     }
 
-    /** One of these texts seemed to read, and has written. */
+    /** Marks all these texts as writing, because one of them wrote although it seemed to only read. */
     void haveWritten(Collection<String> texts) {
         texts.forEach(sql -> remembered.put(sql, traits(sql).writing()));
     }

@@ -6,15 +6,15 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The few things about a text of SQL that the server tells only when it is too late. What a statement writes is not among
- * them: that the server says.
+ * The few properties of an SQL text that the server would reveal only when it is too late. Whether a statement writes
+ * is not decided here, but by the server.
  *
- * @param endsTransaction the command of it that begins or ends a transaction; null if there is none
- * @param mentionsNotify whether NOTIFY or LISTEN occur at all, be it as the name of a column
- * @param mentionsLockTimeout whether the application may set the longest wait for a lock itself
- * @param goesBack whether it may go back to a savepoint
- * @param setsSession whether it may set something that outlives the transaction
- * @param seemsToRead whether it most likely writes nothing and locks no row: a function that it calls may
+ * @param endsTransaction the command in the text that begins or ends a transaction; null if there is none
+ * @param mentionsNotify whether NOTIFY or LISTEN occurs at all, even as a column name
+ * @param mentionsLockTimeout whether the text may set the application's own lock timeout
+ * @param goesBack whether it may roll back to a savepoint
+ * @param setsSession whether it may set session state that outlives the transaction
+ * @param seemsToRead whether it most likely writes nothing and locks no row; a function that it calls still may
  */
 record SqlTraits(
         @Nullable String endsTransaction,
@@ -49,12 +49,12 @@ record SqlTraits(
     private static final Pattern READ_WRITE =
             Pattern.compile("\\bread\\s+write\\b|transaction_read_only", Pattern.CASE_INSENSITIVE);
 
-    /** Whether it may put an end to the read-only mode that it is to run in. */
+    /** Whether the SQL may switch off the read-only mode in which it is meant to run. */
     static boolean mayEndReadOnly(String sql) {
         return READ_WRITE.matcher(sql).find();
     }
 
-    /** Whether it may make a read-only transaction writable, or end it and write in the next one. */
+    /** Whether the SQL may make a read-only transaction writable, or end it and write in the next one. */
     static boolean mayLeaveReadOnlyTransaction(String sql) {
         return SUSPICIOUS.matcher(sql).find() && (mayEndReadOnly(sql) || command(sql) != null);
     }
@@ -75,7 +75,7 @@ record SqlTraits(
                 seemsToRead);
     }
 
-    /** The same of one that has turned out not to read only. */
+    /** Returns a copy for a text that has turned out to write. */
     SqlTraits writing() {
         return new SqlTraits(endsTransaction, mentionsNotify, mentionsLockTimeout, goesBack, setsSession, false);
     }

@@ -8,8 +8,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a branch in work waits for. Its own thread says when a statement begins and ends, by a few writes to memory; the
- * watch looks from outside, and cuts the statement off that waits in vain. Thread-safe.
+ * Tracks the running statement of an active branch. The branch's thread records the start and end of each statement
+ * with a few memory writes. {@link BranchWatch} reads them from its own thread and cancels a statement whose lock wait
+ * is futile or too long. Thread-safe.
  */
 final class StatementWait {
 
@@ -22,10 +23,10 @@ final class StatementWait {
     private long since = System.nanoTime();
     private @Nullable Cut cut;
 
-    /** Why a statement was cut off. */
+    /** The reason why a statement was canceled. */
     sealed interface Cut {
 
-        /** It waited for what another branch of the same transaction has prepared. */
+        /** The statement waited for a lock of a prepared branch of the same transaction. */
         record OwnBranch(BranchKey holder, String what) implements Cut {
             @Override
             public String toString() {
@@ -33,7 +34,7 @@ final class StatementWait {
             }
         }
 
-        /** It waited too long for somebody else. */
+        /** The statement exceeded the lock timeout while waiting for another transaction. */
         record TooLong(
                 Duration bound, String what, @Nullable String holder) implements Cut {
             @Override
@@ -44,7 +45,7 @@ final class StatementWait {
         }
     }
 
-    /** {@code bound}: longest wait for a lock; zero: for ever. */
+    /** {@code bound} is the lock timeout; zero means no limit. */
     StatementWait(BranchKey key, int backend, Duration bound) {
         this.key = key;
         this.backend = backend;
@@ -59,12 +60,12 @@ final class StatementWait {
         return backend;
     }
 
-    /** The application has set a bound of its own, which the server keeps. */
+    /** Records that the application has set its own lock timeout, which the server enforces. */
     void boundByTheApplication() {
         ownBound = true;
     }
 
-    /** Longest wait for a lock; zero: for ever. */
+    /** Returns the lock timeout to enforce; zero means no limit. */
     Duration bound() {
         return ownBound ? Duration.ZERO : bound;
     }
@@ -84,20 +85,20 @@ final class StatementWait {
         since = System.nanoTime();
     }
 
-    /** Whether a statement may have been waiting for so long. */
+    /** Whether a statement may have been waiting for at least this long. */
     synchronized boolean isSlow(Duration least) {
         return backend != 0 && (running != null || passedBy) && System.nanoTime() - since >= least.toNanos();
     }
 
-    /** Changes whenever a statement begins or ends. */
+    /** Returns a value that changes whenever a statement begins or ends. */
     synchronized long stamp() {
         return since;
     }
 
     /**
-     * Cuts off what is running, unless that has changed since {@code stamp}.
+     * Cancels the running statement, unless a statement has begun or ended since {@code stamp}.
      *
-     * @return false if no statement is known, and the server must be asked to
+     * @return false if no statement is known, so the caller must cancel it through the server
      */
     boolean cut(Cut why, long stamp) throws SQLException {
         Statement statement;
@@ -115,7 +116,7 @@ final class StatementWait {
         return true;
     }
 
-    /** What to throw for a statement that failed. */
+    /** Returns the exception to throw for a failed statement. */
     synchronized Exception explains(SQLException e) {
         Cut why = cut;
         if (why == null || !SqlStates.QUERY_CANCELED.equals(e.getSQLState())) {

@@ -7,17 +7,17 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
-/** Hands out statements that tell of their executions: one method for each way to make one, so long and linear. */
+/** A connection whose statements report their executions. It overrides every method that creates a statement. */
 abstract class WatchedConnection extends DelegatingConnection {
 
     WatchedConnection(Connection delegate) {
         super(delegate);
     }
 
-    /** Where a statement is made that is asked for now. */
+    /** Returns the connection on which to create the next statement. */
     abstract Connection forStatements() throws SQLException;
 
-    /** {@code sql} is the text of a prepared one. */
+    /** Wraps a statement; {@code sql} is the text of a prepared statement, and otherwise null. */
     abstract <S extends Statement> S watched(Class<S> type, S statement, @Nullable String sql);
 
     private Statement watched(Statement statement) {

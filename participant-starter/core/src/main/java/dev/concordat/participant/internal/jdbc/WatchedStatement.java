@@ -11,8 +11,8 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement that tells its connection before and after each execution. A proxy: the interfaces have some two hundred
- * methods, of which these few matter, and what it costs disappears beside a round trip.
+ * A statement proxy that notifies its connection before and after each execution. A dynamic proxy suffices: only a few
+ * of the interfaces' roughly two hundred methods matter, and its overhead is negligible compared with a round trip.
  */
 final class WatchedStatement implements InvocationHandler {
 
@@ -28,7 +28,7 @@ final class WatchedStatement implements InvocationHandler {
         this.sql = sql;
     }
 
-    /** {@code sql} is the text of a prepared one. */
+    /** Wraps a statement; {@code sql} is the text of a prepared statement, and otherwise null. */
     static <S extends Statement> S of(Class<S> type, EnlistingConnection connection, S delegate, @Nullable String sql) {
         return type.cast(Proxy.newProxyInstance(
                 WatchedStatement.class.getClassLoader(),
@@ -37,8 +37,7 @@ final class WatchedStatement implements InvocationHandler {
     }
 
     @Override
-    @SuppressWarnings(
-            "ReferenceEquality") // A statement is equal to itself alone; asking the proxy would come back here.
+    @SuppressWarnings("ReferenceEquality") // A statement equals only itself; equals on the proxy would recurse.
     public @Nullable Object invoke(Object self, Method method, @Nullable Object @Nullable [] arguments)
             throws Throwable {
         return switch (method.getName()) {
@@ -89,7 +88,7 @@ final class WatchedStatement implements InvocationHandler {
         return watched(result);
     }
 
-    /** By what the server counted; false proves nothing, as a function that is selected from may write. */
+    /** Checks the server's update counts. False proves nothing, because a function in a query may write. */
     private boolean hasWritten(@Nullable Object result) throws SQLException {
         if (result instanceof Number rows) {
             return rows.longValue() > 0;
@@ -114,7 +113,7 @@ final class WatchedStatement implements InvocationHandler {
         return false;
     }
 
-    /** Only rows that can be changed through the cursor are worth it. */
+    /** Wraps a result set only if it is updatable, since no other can write. */
     private @Nullable Object watched(@Nullable Object result) throws SQLException {
         if (!(result instanceof ResultSet rows) || delegate.getResultSetConcurrency() != ResultSet.CONCUR_UPDATABLE) {
             return result;

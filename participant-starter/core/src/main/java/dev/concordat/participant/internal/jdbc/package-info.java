@@ -1,6 +1,6 @@
 /**
- * Makes local transactions of PostgreSQL into branches: the hook into the application's DataSource, PREPARE
- * TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED on plain connections. Answers are judged by SQLSTATE.
+ * Turns PostgreSQL local transactions into branches: the wrapper of the application's DataSource, and PREPARE
+ * TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED on plain connections. Errors are classified by SQLSTATE.
  */
 @NullMarked
 package dev.concordat.participant.internal.jdbc;

@@ -7,15 +7,17 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats small tasks on one daemon thread each until it is closed; whatever one throws, an {@link Error} no less than an
- * exception, is logged, and the task comes again. */
+/**
+ * Runs small periodic tasks, each on a daemon thread, until it is closed. If a task throws an exception or an {@link
+ * Error}, the failure is logged and the task runs again.
+ */
 public final class BackgroundWork implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundWork.class);
 
     private final ScheduledThreadPoolExecutor threads;
 
-    /** With {@code size} threads, made as needed. */
+    /** Creates a scheduler with up to {@code size} threads, which are started on demand. */
     public BackgroundWork(int size) {
         this.threads = new ScheduledThreadPoolExecutor(size, task -> {
             Thread thread = new Thread(task, "concordat-background");
@@ -25,7 +27,7 @@ public final class BackgroundWork implements AutoCloseable {
         threads.setRemoveOnCancelPolicy(true);
     }
 
-    /** Runs a task at once and then again {@code interval} after each end. */
+    /** Runs a task immediately, and then again {@code interval} after each run ends. */
     public void repeat(String name, Duration interval, Runnable task) {
         ScheduledFuture<?> unused = threads.scheduleWithFixedDelay(
                 () -> runOnce(name, task), 0, interval.toMillis(), TimeUnit.MILLISECONDS);
@@ -47,7 +49,7 @@ public final class BackgroundWork implements AutoCloseable {
         }
     }
 
-    /** An executor drops for ever what throws, even if it was thrown while telling of it. */
+    /** Logs an error without throwing. The executor never repeats a task that throws, even from its logging. */
     private static void tell(String name, Error thrown) {
         try {
             LOG.error("A background task failed with an unexpected error and will be retried, work={}", name, thrown);

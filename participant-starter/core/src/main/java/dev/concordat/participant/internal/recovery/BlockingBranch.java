@@ -5,10 +5,10 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * A prepared branch with what it keeps others from.
+ * A prepared branch and the tables that it locks.
  *
- * @param branch which
+ * @param branch the branch's key
  * @param since when it was prepared, by the database's clock
- * @param tables that it has locked in some way; a change of such a table waits for it
+ * @param tables the tables that it has locked in any mode; a schema change of such a table waits for the branch
  */
 record BlockingBranch(BranchKey branch, Instant since, List<String> tables) {}

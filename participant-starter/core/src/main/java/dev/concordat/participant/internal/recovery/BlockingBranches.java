@@ -11,10 +11,10 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Tells what a participant has prepared in one database, whichever role did, and which tables that locks. */
+/** Lists a participant's prepared branches in one database, under any role, with the tables that they lock. */
 final class BlockingBranches {
 
-    /** Locks of a prepared transaction belong to no process; who holds them is told by the lock on its own xid. */
+    /** The locks of a prepared transaction belong to no process; the lock on its own xid identifies their holder. */
     private static final String HELD = """
             with held as (select * from pg_locks where pid is null),
             locked as (
@@ -39,7 +39,7 @@ final class BlockingBranches {
         this.owner = owner;
     }
 
-    /** The oldest first. */
+    /** Returns the prepared branches, oldest first. */
     List<BlockingBranch> look() {
         return jdbc.query(HELD, (row, number) -> read(row), Gid.prefix(owner)).stream()
                 .flatMap(Optional::stream)

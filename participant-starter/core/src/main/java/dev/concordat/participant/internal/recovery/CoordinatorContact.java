@@ -8,12 +8,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a branch that begins now would find somebody who decides about it. If not, it would hold its locks and its
- * prepared slot until there is somebody again, and so it is better refused. Thread-safe.
+ * Tracks whether a coordinator is available to decide a branch that begins now. Without one, the branch would hold its
+ * locks and its slot until a coordinator is back, so it is refused instead. Thread-safe.
  */
 public final class CoordinatorContact {
 
-    /** By which the clocks of services and coordinators may differ here. */
+    /** The tolerated clock skew between services and coordinators. */
     private static final Duration CLOCKS = Duration.ofSeconds(1);
 
     private final Duration patience;
@@ -22,7 +22,7 @@ public final class CoordinatorContact {
     private volatile State state = new Open();
     private volatile Runnable look = () -> {};
 
-    /** Of transactions created up to then nothing new is ever decided. */
+    /** No new decision is ever made for a transaction created at or before this time. */
     private volatile Instant lostUntil = Instant.MIN;
 
     private sealed interface State {}
@@ -35,12 +35,16 @@ public final class CoordinatorContact {
     /** The coordinators would deliver this instance's orders to instances that cannot execute them. */
     private record Rejected(String reason) implements State {}
 
-    /** Until the time, by the clock of this class. */
+    /** Restored coordinators accept no new transactions before {@code until}, a reading of {@code nanos}. */
     private record Closed(long until) implements State {}
 
     private record Silent(long since) implements State {}
 
-    /** @param patience how long coordinators may be out of reach before branches are refused; zero for ever */
+    /**
+     * Creates a tracker that uses the system clocks.
+     *
+     * @param patience how long the coordinators may be unreachable before branches are refused; zero means no limit
+     */
     public CoordinatorContact(Duration patience) {
         this(patience, System::nanoTime, InstantSource.system());
     }
@@ -52,8 +56,8 @@ public final class CoordinatorContact {
     }
 
     /**
-     * While they are silent, {@code renewal} is run before a branch begins: they may be back, and have been restored. What began
-     * until the next renewal that is due would be left to nobody.
+     * Sets the renewal that runs before a branch begins while the coordinators are unreachable. They may be back and
+     * restored from a backup, and branches begun before the next scheduled renewal would then never be decided.
      */
     public void lookBy(Runnable renewal) {
         look = renewal;
@@ -70,7 +74,7 @@ public final class CoordinatorContact {
         state = new Rejected(reason);
     }
 
-    /** They know this instance. */
+    /** Records that the coordinators know this instance. */
     void answered(Duration closedFor) {
         if (isPositive(closedFor)) {
             lostUntil = clock.instant().plus(closedFor).plus(CLOCKS);
@@ -78,7 +82,10 @@ public final class CoordinatorContact {
         state = isPositive(closedFor) ? new Closed(nanos.getAsLong() + closedFor.toNanos()) : new Open();
     }
 
-    /** They do not answer, or do not take this instance. Whoever was closed before stays so until it is over. */
+    /**
+     * Records that the coordinators did not respond or did not accept this instance. A closed period after a restore
+     * still runs to its end.
+     */
     void silent() {
         State before = state;
         boolean isClosed = before instanceof Closed closed && closed.until() - nanos.getAsLong() > 0;
@@ -88,7 +95,10 @@ public final class CoordinatorContact {
         }
     }
 
-    /** The same of a branch of that transaction, which may be older than the restored coordinators' first one. */
+    /**
+     * Like {@link #refusal()}, for a branch of this transaction, which may predate the first one that restored
+     * coordinators decide.
+     */
     public @Nullable String refusal(TransactionId transaction) {
         String refusal = refusal();
         return refusal == null && !transaction.createdAt().isAfter(lostUntil)
@@ -97,7 +107,7 @@ public final class CoordinatorContact {
                 : refusal;
     }
 
-    /** Why no branch should begin now, or null if it may. */
+    /** Returns the reason why no branch should begin now, or null if one may. */
     public @Nullable String refusal() {
         State before = state;
         if (!(before instanceof Open || before instanceof Closed)) {
@@ -106,7 +116,7 @@ public final class CoordinatorContact {
         return known();
     }
 
-    /** Whether a branch may begin, by what is known: asks nobody, for people who look on. */
+    /** Whether a branch may begin, according to the last known state. Sends no request, for monitoring. */
     public boolean isOpen() {
         return known() == null;
     }

@@ -13,12 +13,12 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
 
-/** Finds out whether the database can prepare, and what is prepared there. Thread-safe. */
+/** Checks whether the database can prepare transactions, and lists those that are prepared. Thread-safe. */
 public final class DatabaseChecker {
 
     private static final Logger LOG = LoggerFactory.getLogger(DatabaseChecker.class);
 
-    /** The first with {@code pg_locks.waitstart} and {@code pg_proc.prosqlbody}. */
+    /** The first PostgreSQL version with {@code pg_locks.waitstart} and {@code pg_proc.prosqlbody}. */
     private static final int OLDEST_VERSION = 14;
 
     private static final int NEWEST_VERSION = 18;
@@ -39,12 +39,12 @@ public final class DatabaseChecker {
     private volatile @Nullable Vitals last;
 
     /**
-     * What was found at one moment.
+     * The result of one check.
      *
-     * @param slots for prepared transactions, in the whole database server
-     * @param prepared names of what is prepared there, by whomever
-     * @param hasFence whether the fence table is there
-     * @param canWriteFence whether this role may read it and insert into it
+     * @param slots number of slots for prepared transactions in the whole database server
+     * @param prepared names of the server's prepared transactions, of any owner
+     * @param hasFence whether the fence table exists
+     * @param canWriteFence whether this role may read the table and insert into it
      * @param oldestSeconds age of the oldest branch that waits in this database
      */
     public record Vitals(
@@ -55,13 +55,13 @@ public final class DatabaseChecker {
         }
     }
 
-    /** {@code dataSource} leads to the database. */
+    /** Creates a checker for the database of {@code dataSource}. */
     public DatabaseChecker(DataSource dataSource) {
         this.dataSource = dataSource;
         this.jdbc = new JdbcTemplate(dataSource);
     }
 
-    /** Looks, and remembers. */
+    /** Queries the database and stores the result for {@link #last}. */
     public Vitals examine() {
         Vitals vitals = jdbc.query(
                         EXAMINATION,
@@ -76,13 +76,13 @@ public final class DatabaseChecker {
         return vitals;
     }
 
-    /** What was seen last; null if nothing was yet. */
+    /** Returns the result of the last check; null before the first. */
     public @Nullable Vitals last() {
         return last;
     }
 
     /**
-     * Lets the start fail if the database can be reached and is unfit.
+     * Fails the startup if the database is reachable but cannot participate.
      *
      * @throws UnfitDatabaseException with a remedy for each finding
      */
@@ -142,7 +142,7 @@ public final class DatabaseChecker {
         }
     }
 
-    /** What is wrong, if anything. */
+    /** Returns the problems that the check has found, if any. */
     public static List<Diagnosis> findings(Vitals vitals) {
         List<Diagnosis> findings = new ArrayList<>();
         if (vitals.slots() == 0) {

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.recovery;
 
 /**
- * Something that keeps the database from preparing.
+ * A problem that prevents the database from preparing transactions.
  *
- * @param problem what is wrong
- * @param remedy what to do about it
+ * @param problem description of the problem
+ * @param remedy how to fix it
  */
 public record Diagnosis(String problem, String remedy) {}

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the coordinators about branches that wait, and carries out what they answer. Without an answer nothing is done,
- * however long that takes (R8). Not thread-safe: one thread runs it.
+ * Queries the coordinators about in-doubt branches and executes the decisions that they return. Without a response it
+ * takes no action, however long that takes (R8). Not thread-safe: one thread runs it.
  */
 public final class InDoubtResolver {
 
@@ -34,7 +34,10 @@ public final class InDoubtResolver {
     private Runnable onFinished = () -> {};
     private Runnable onLate = () -> {};
 
-    /** Asks about branches that have waited at least {@code grace}; younger ones get their outcome pushed. */
+    /**
+     * Creates a resolver for branches that have waited at least {@code grace}. Younger ones are expected to receive
+     * their order.
+     */
     public InDoubtResolver(
             ParticipantName self,
             BranchResource resource,
@@ -48,17 +51,17 @@ public final class InDoubtResolver {
         this.bounds = new RecoveryPlan.Bounds(grace, Limits.MAX_INQUIRIES);
     }
 
-    /** Sets what runs when a branch was finished by inquiry, because its order had not arrived. */
+    /** Sets a listener that runs when a branch was finished by inquiry, because its order had not arrived. */
     public void onFinished(Runnable listener) {
         onFinished = listener;
     }
 
-    /** Sets what runs in each round in which a branch has waited longer than most orders take. */
+    /** Sets a listener that runs in each round in which a branch has waited longer than most orders take. */
     public void onLate(Runnable listener) {
         onLate = listener;
     }
 
-    /** One round over all branches that wait. */
+    /** Runs one round over all in-doubt branches. */
     public void run() {
         List<RecoveryPlan.Waiting> found = resource.inDoubt().stream()
                 .map(branch -> new RecoveryPlan.Waiting(branch.branch(), branch.age(), branch.timeout()))

@@ -23,8 +23,8 @@ public final class Lease {
     private static final Logger LOG = LoggerFactory.getLogger(Lease.class);
 
     /**
-     * For each name. As long a branch may have to wait that is about to begin: coordinators that have just been restored are slow
-     * at first, and what begins before they have answered is left to nobody.
+     * The request timeout per name, and so the time that a branch may have to wait before it begins. Coordinators that
+     * have just been restored are slow at first, and a branch that begins before they respond would never be decided.
      */
     private static final Duration BUDGET = Duration.ofSeconds(2);
 
@@ -40,7 +40,7 @@ public final class Lease {
     private final List<String> names;
     private final Terms terms;
     private final LongSupplier nanos;
-    /** Not a monitor, in which virtual threads keep their carriers until Java 24: many may come while nobody answers. */
+    /** Not a monitor, which pins virtual threads before Java 24: many may queue here while no coordinator responds. */
     private final ReentrantLock renewing = new ReentrantLock();
 
     private boolean left;
@@ -49,7 +49,7 @@ public final class Lease {
     private long last;
     private volatile Status status = new Status(Kind.UNREACHABLE, null, null);
 
-    /** What this instance registers with; it changes while the application starts. */
+    /** Supplies this instance's registration request, which changes while the application starts. */
     public interface Terms {
 
         /** Returns the request; null if there is nothing to register. */
@@ -65,7 +65,7 @@ public final class Lease {
     /**
      * The result of the last renewal.
      *
-     * @param url that was sent
+     * @param url the callback URL that was sent
      * @param problem null if the instance is registered, or has not tried yet
      */
     public record Status(
@@ -81,7 +81,7 @@ public final class Lease {
      * Creates the lease of one instance, under one name or more.
      *
      * @param contact receives the result of each renewal
-     * @param cluster whose decisions this participant takes
+     * @param cluster the cluster whose decisions this participant accepts
      */
     public Lease(
             CoordinatorClient coordinators,
@@ -116,7 +116,7 @@ public final class Lease {
         return status;
     }
 
-    /** Registers, or renews. */
+    /** Registers the instance, or renews its lease. */
     public void renew() {
         renewing.lock();
         try {
@@ -163,7 +163,7 @@ public final class Lease {
         attempted = true;
         last = nanos.getAsLong();
         if (reply.kind() == Kind.UNSUPPORTED && url == null) {
-            // The coordinators are there and answer inquiries, so branches may begin.
+            // The coordinators are reachable and respond to inquiries, so branches may begin.
             contact.answered(Duration.ZERO);
             update(new Status(
                     terms.mayGetUrl() ? Kind.UNREACHABLE : Kind.UNSUPPORTED, null, terms.mayGetUrl() ? null : NO_WAY));
@@ -173,7 +173,7 @@ public final class Lease {
             contact.answered(reply.closedFor());
         } else if (reply.kind() == Kind.CONFLICT) {
             contact.rejected(reply.problem());
-            // Under its earlier lease it would go on receiving orders for branches that it cannot find.
+            // Under its earlier lease, the instance would go on receiving orders for branches that it cannot find.
             deregister();
         } else {
             contact.silent();
@@ -199,7 +199,8 @@ public final class Lease {
     }
 
     private void update(Status now) {
-        // A rejected renewal says that the coordinators do not take this instance; an outage leaves its lease in place.
+        // A rejected renewal means that the coordinators do not accept this instance; an outage leaves its lease in
+        // place.
         registered = now.isRegistered() || (registered && now.kind() == Kind.UNREACHABLE);
         Status before = status;
         status = now;

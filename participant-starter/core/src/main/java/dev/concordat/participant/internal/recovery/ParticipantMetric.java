@@ -6,8 +6,8 @@ import io.micrometer.core.instrument.docs.MeterDocumentation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every meter of a service with the starter. Where it has several databases, the gauges are those of the one that has the fewest
- * slots left. {@code docs/metrics.md} is made of it.
+ * The meters that the starter registers in a service. With several databases, the gauges describe the one that has the
+ * fewest slots left. {@code docs/metrics.md} is generated from this enum.
  */
 public enum ParticipantMetric implements MeterDocumentation {
     SLOTS_USED(

@@ -18,10 +18,10 @@ import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
 /**
- * What a service does about its own prepared branches in one database before anything else of it touches that database:
- * a schema change would wait for their locks, and nobody else may be there to end them. They are asked about on a thread
- * of its own until {@link #started()}, however long the start takes; the start itself waits for them within a bound. Only
- * what was prepared before this start is waited for: a busy service always has younger ones, which their instance ends.
+ * Resolves a service's prepared branches in one database at startup, before the service uses that database. A schema
+ * change would wait for their locks, and there may be no other instance to finish them. Inquiries run on a separate
+ * thread until {@link #started()}, however long the startup takes. The startup itself waits for a limited time, and
+ * only for branches prepared before it began: a busy service always has newer ones, which their own instances finish.
  */
 public final class RecoveryAtStart implements AutoCloseable {
 
@@ -40,16 +40,19 @@ public final class RecoveryAtStart implements AutoCloseable {
     private volatile List<BlockingBranch> seen = List.of();
 
     /**
-     * What bounds it.
+     * The time limits of startup recovery.
      *
-     * @param longest time that the start waits
-     * @param interval how often the coordinators are asked
-     * @param patience longest time to carry out what they answer, in one go
-     * @param age so old a branch is when it was prepared before this start
+     * @param longest maximum time that the startup waits
+     * @param interval time between inquiries
+     * @param patience maximum time to execute one batch of decisions
+     * @param age minimum age of a branch that was prepared before this startup
      */
     public record Bounds(Duration longest, Duration interval, Duration patience, Duration age) {}
 
-    /** For the branches of {@code owner} in the database that {@code resource} and {@code dataSource} lead to. */
+    /**
+     * Creates the recovery for the branches of {@code owner} in the database of {@code resource} and {@code
+     * dataSource}.
+     */
     public static RecoveryAtStart to(
             BranchResource resource,
             DataSource dataSource,
@@ -78,8 +81,8 @@ public final class RecoveryAtStart implements AutoCloseable {
     }
 
     /**
-     * Begins to ask, and returns when nothing is left of what was prepared before this start, or when the bound has
-     * passed. A database that is out of reach is not waited for.
+     * Starts the inquiries, and returns when all branches prepared before this startup are finished or the time limit
+     * has passed. Does not wait for an unreachable database.
      */
     public void await() {
         try {
@@ -158,17 +161,17 @@ public final class RecoveryAtStart implements AutoCloseable {
         }
     }
 
-    /** The application has started; from here on others ask. */
+    /** Stops this recovery once the application has started; regular recovery takes over. */
     public synchronized void started() {
         end();
     }
 
-    /** Whether branches hold locks, by the last look at them. */
+    /** Whether branches held locks at the last check. */
     public boolean isHeld() {
         return !seen.isEmpty();
     }
 
-    /** The start is given up, unless it is over: says what it may have waited for. */
+    /** Stops this recovery. If the startup did not complete, logs the branches that may have blocked it. */
     @Override
     public synchronized void close() {
         if (!over) {

@@ -3,25 +3,25 @@ package dev.concordat.participant.internal.recovery;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The database cannot take part in global transactions as it is. */
+/** Thrown if a database, as currently configured, cannot participate in global transactions. */
 public class UnfitDatabaseException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     private final transient List<Diagnosis> findings;
 
-    /** With at least one finding. */
+    /** Creates the exception from at least one finding. */
     public UnfitDatabaseException(List<Diagnosis> findings) {
         super(findings.stream().map(Diagnosis::problem).collect(Collectors.joining("; ")));
         this.findings = List.copyOf(findings);
     }
 
-    /** What was found. */
+    /** Returns the problems that were found. */
     public List<Diagnosis> findings() {
         return findings;
     }
 
-    /** The same, said of one DataSource among several. */
+    /** Returns a copy whose findings name one of several DataSources. */
     public UnfitDatabaseException of(String dataSource) {
         return new UnfitDatabaseException(findings.stream()
                 .map(

@@ -1,4 +1,7 @@
-/** Finishes what is in doubt, renews the lease, and finds out whether the database can prepare. Decides nothing. */
+/**
+ * Recovery of in-doubt branches, lease renewal, and the checks that a database can prepare. This package never decides
+ * an outcome.
+ */
 @NullMarked
 package dev.concordat.participant.internal.recovery;
 

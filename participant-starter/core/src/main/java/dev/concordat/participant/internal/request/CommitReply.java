@@ -3,13 +3,13 @@ package dev.concordat.participant.internal.request;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the coordinators decided, seen by the one who asked for a commit or an abort. */
+/** The coordinators' decision, as seen by the client that requested a commit or an abort. */
 public sealed interface CommitReply {
 
     /**
-     * Decided to commit, durably.
+     * The decision to commit is durable.
      *
-     * @param carriedOut whether every participant has done so, so that whoever reads next sees it
+     * @param carriedOut whether every participant has committed, so that subsequent reads see the changes
      */
     record Committed(boolean carriedOut) implements CommitReply {
         @Override
@@ -18,7 +18,7 @@ public sealed interface CommitReply {
         }
     }
 
-    /** Decided to abort, durably. */
+    /** The decision to abort is durable. */
     record Aborted(String reason) implements CommitReply {
         @Override
         public String toString() {
@@ -26,7 +26,7 @@ public sealed interface CommitReply {
         }
     }
 
-    /** Nothing was decided by this request, and nothing will be because of it. */
+    /** This request has not caused a decision and never will. */
     record NothingDecided(String detail) implements CommitReply {
         @Override
         public String toString() {
@@ -34,7 +34,7 @@ public sealed interface CommitReply {
         }
     }
 
-    /** It may or may not have been decided. */
+    /** It is unknown whether a decision was made. */
     record Unknown(@Nullable String detail) implements CommitReply {
         @Override
         public String toString() {
@@ -42,7 +42,7 @@ public sealed interface CommitReply {
         }
     }
 
-    /** What became of the request, in the words of a decision; an answer is understood by {@code understood}. */
+    /** Converts a request's result into a decision; {@code understood} parses a coordinator's response. */
     static CommitReply of(RequestResult reply, Function<RequestResult.Answered, DecisionAnswer> understood) {
         if (reply instanceof RequestResult.Answered answered) {
             return understood.apply(answered).read();

@@ -3,13 +3,13 @@ package dev.concordat.participant.internal.request;
 import dev.concordat.protocol.ProblemType;
 
 /**
- * What a coordinator answered to a request for a commit or an abort, as contract.md 2 words it.
+ * A coordinator's response to a commit or abort request, as defined in contract.md 2.
  *
- * @param status of HTTP
- * @param type of the problem; empty if it is none
- * @param phase status of the transaction; empty if the answer is a problem
- * @param reason why it is aborted; empty if that is not said
- * @param detail for people
+ * @param status the HTTP status
+ * @param type the problem type; empty if the response is not a problem
+ * @param phase the transaction's status; empty if the response is a problem
+ * @param reason the abort reason; empty if none is given
+ * @param detail human-readable explanation
  */
 public record DecisionAnswer(int status, String type, String phase, String reason, String detail) {
 
@@ -17,7 +17,7 @@ public record DecisionAnswer(int status, String type, String phase, String reaso
     private static final int CONFLICT = 409;
     private static final int GONE = 410;
 
-    /** What it says of the decision. */
+    /** Interprets the response as a decision. */
     public CommitReply read() {
         if (status == OK) {
             return switch (phase) {
@@ -34,7 +34,7 @@ public record DecisionAnswer(int status, String type, String phase, String reaso
             return new CommitReply.Committed(false);
         }
         String said = status + " " + type + " " + detail;
-        // A conflict says that the transaction is decided with other branches, 410 that it may have been.
+        // A conflict means that the transaction was decided with other branches, and 410 that it may have been.
         boolean saysNothing = status == CONFLICT || status == GONE || !RequestResult.isOfACoordinator(type);
         return saysNothing ? new CommitReply.Unknown(said) : new CommitReply.NothingDecided(said);
     }

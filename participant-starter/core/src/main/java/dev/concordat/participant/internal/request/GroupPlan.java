@@ -9,25 +9,26 @@ import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which commits go to one node together, and what the reply to a request that they shared says of each. One that finds no
- * request under way goes out at once and alone; those that come meanwhile go together as soon as it has its reply, or after
- * {@link #PATIENCE}, so that a request that hangs holds up nobody. So the size of a group follows the load, and nobody waits
- * for a group to fill. Pure but for its own fields: readings of a monotonic clock, commits and replies come in. Not
- * thread-safe.
+ * Batches commits for one node into shared requests, and interprets the response for each commit. If no request is in
+ * flight, a commit is sent immediately and alone. Commits that arrive in the meantime are sent together when that
+ * request returns, or after {@link #PATIENCE}, so that a hanging request does not block them. The group size therefore
+ * follows the load, and no commit waits for a group to fill.
  *
- * @param <C> a commit that waits
+ * <p>Pure apart from its own fields: monotonic clock readings, commits and responses are arguments. Not thread-safe.
+ *
+ * @param <C> a waiting commit
  */
 public final class GroupPlan<C extends GroupPlan.Member> {
 
-    /** For so long, who made nothing of a group gets none: a node of an older build, or a proxy before it. */
+    /** How long batching stays off after a group was not understood, by a node of an older version or by a proxy. */
     public static final Duration MEMORY = Duration.ofSeconds(10);
 
-    /** How long a commit waits for the reply to a request that it is not in, while another one may be under way. */
+    /** How long a commit waits for an earlier request to return, if the limit allows another request in flight. */
     public static final Duration PATIENCE = Duration.ofMillis(50);
 
     private static final int OK = 200;
 
-    /** Bytes around each commit, beside those of its own request. */
+    /** Overhead per commit in bytes, in addition to its own request. */
     private static final int MARGIN = 200;
 
     private final int mostUnderWay;
@@ -36,37 +37,41 @@ public final class GroupPlan<C extends GroupPlan.Member> {
     private long lastSent;
     private @Nullable Long aloneUntil;
 
-    /** What has to be known of a commit. */
+    /** The properties of a commit that batching needs. */
     public interface Member {
 
-        /** Of its own request, in characters. */
+        /** Returns the length of the commit's own request, in characters. */
         int length();
 
-        /** Whether anybody still waits for its reply. */
+        /** Whether a caller still waits for the response. */
         boolean isWanted();
     }
 
-    /** What the reply to a request says of those in it. */
+    /** The meaning of a response for the commits in the group. */
     public enum Verdict {
-        /** Each has this reply, as if it had been sent by itself. */
+        /** Each commit gets this response, as if it had been sent alone. */
         SAME_FOR_EACH,
-        /** The body has an answer for each, in the order of the group: {@link GroupPlan#told}. */
+        /** The body has one result per commit, in the order of the group; see {@link GroupPlan#told}. */
         ONE_FOR_EACH,
-        /** Nothing was decided for anybody, and each is sent once more, by itself. */
+        /** No commit was decided, and each is sent again alone. */
         SENT_ALONE
     }
 
-    /** @param mostUnderWay requests on their way at once; so many callers have nothing to do with groups */
+    /**
+     * Creates the plan for one node.
+     *
+     * @param mostUnderWay maximum number of requests in flight; up to this many callers need no batching
+     */
     public GroupPlan(int mostUnderWay) {
         this.mostUnderWay = mostUnderWay;
     }
 
-    /** It goes with the next group that has room. */
+    /** Queues a commit for the next group with free space. */
     public void add(C commit) {
         waiting.add(commit);
     }
 
-    /** What goes out now, together; empty if nothing does. Ask again until it is. */
+    /** Returns the commits to send together now. Call it repeatedly until the result is empty. */
     public List<C> next(long now) {
         boolean together = aloneUntil == null || aloneUntil - now <= 0;
         List<C> group = new ArrayList<>();
@@ -92,9 +97,9 @@ public final class GroupPlan<C extends GroupPlan.Member> {
     }
 
     /**
-     * When to ask {@link #next} again although no reply has come.
+     * Returns when to call {@link #next} again if no response arrives.
      *
-     * @return nanoseconds from now, one at least; zero if nobody waits, or only a reply can help
+     * @return nanoseconds from now, at least one; zero if no commit is waiting, or only a response can unblock one
      */
     public long lookAgainIn(long now) {
         return waiting.isEmpty() || underWay >= mostUnderWay ? 0 : Math.max(1, patienceLeft(now));
@@ -104,7 +109,7 @@ public final class GroupPlan<C extends GroupPlan.Member> {
         return underWay == 0 ? 0 : Math.max(0, lastSent + PATIENCE.toNanos() - now);
     }
 
-    /** The request of that group has its reply, so that others may go. */
+    /** Records the result of a group's request, which allows further requests. */
     public Verdict ended(List<C> group, RequestResult reply, long now) {
         underWay--;
         if (group.size() == 1 || reply instanceof RequestResult.NotDelivered) {
@@ -115,7 +120,7 @@ public final class GroupPlan<C extends GroupPlan.Member> {
         }
         aloneUntil = now + MEMORY.toNanos();
         if (reply instanceof RequestResult.Answered) {
-            // Refused as a whole, by a coordinator: nothing was decided, and what is wrong may be one of them.
+            // A coordinator rejected the whole group: nothing was decided, and a single commit may be the cause.
             waiting.addAll(group);
             return Verdict.SENT_ALONE;
         }
@@ -123,11 +128,11 @@ public final class GroupPlan<C extends GroupPlan.Member> {
     }
 
     /**
-     * What one commit of a group is told.
+     * Returns the result for one commit of a group.
      *
-     * @param asked the transaction that it is about
-     * @param answered the one that the answer in its place is about
-     * @param type of the problem; empty if it is none
+     * @param asked the commit's transaction
+     * @param answered the transaction named by the result at the same position
+     * @param type the problem type; empty if the result is not a problem
      */
     public static RequestResult told(String asked, String answered, int status, String type, String body) {
         return answered.equals(asked)

@@ -3,24 +3,25 @@ package dev.concordat.participant.internal.request;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * How often a slow node may be doubled by another one: for a burst of requests that hang on one node at once, and then for
- * one in ten. So a cluster that is slow because it is overloaded is not asked twice as much. Thread-safe.
+ * Limits hedged requests, which are sent to a second node when the first is slow. It allows a burst, for requests that
+ * hang on one node concurrently, and then one hedge in ten requests. A cluster that is slow from overload therefore
+ * does not get twice the load. Thread-safe.
  */
 public final class HedgeBudget {
 
     private static final int BURST = 100;
 
-    /** What a hedge costs, in answers. */
+    /** The cost of one hedge, in unhedged responses. */
     private static final int COST = 10;
 
     private final AtomicInteger answers = new AtomicInteger(BURST * COST);
 
-    /** An answer came without doubling. */
+    /** Credits a response that arrived without hedging. */
     public void earn() {
         answers.updateAndGet(saved -> Math.min(BURST * COST, saved + 1));
     }
 
-    /** Whether another node may be asked beside a slow one. */
+    /** Tries to pay for one hedge; returns whether the request may also be sent to another node. */
     public boolean spend() {
         return answers.getAndUpdate(saved -> saved < COST ? saved : saved - COST) >= COST;
     }

@@ -5,20 +5,29 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /**
- * Which node a request asks when, and which answer ends it. Nodes are asked in turn; when one says nothing for {@code
- * hedgeAfter}, the next is asked beside it, as a node that is stopped or cut off says nothing at all. Pure but for its own
- * fields: readings of a monotonic clock, answers and chance come in, the next step goes out. For one request, not
- * thread-safe.
+ * Plans one request to the coordinators: which node to try when, and which response is final. Nodes are tried in turn.
+ * If one does not respond within {@code hedgeAfter}, the next is tried concurrently, because a paused or partitioned
+ * node never responds.
+ *
+ * <p>Pure apart from its own fields: monotonic clock readings, responses and randomness are arguments, and each method
+ * returns the next step. Not thread-safe.
  */
 public final class RequestPlan {
 
-    /** What is asked for holds locks meanwhile, and goes in few requests, however many callers there are. */
+    /**
+     * Kept short: the transaction holds locks in the meantime, and requests are few regardless of the number of
+     * callers.
+     */
     private static final long MAX_PAUSE_MILLIS = 1_000;
 
-    /** No attempt starts with less: it would be cut off, and turn a refusal that is certain into an unknown outcome. */
+    /**
+     * No attempt starts with less time left: it would time out, and turn a definite refusal into an unknown outcome.
+     */
     private static final Duration SHORTEST_ATTEMPT = Duration.ofMillis(250);
 
-    /** How much longer than it may take, an attempt is waited for; one whose answer never ends does not say so. */
+    /**
+     * Extra wait beyond an attempt's timeout. An attempt whose response never ends does not report a timeout itself.
+     */
     private static final Duration GRACE = Duration.ofSeconds(1);
 
     private final RequestTimeouts patience;
@@ -33,38 +42,40 @@ public final class RequestPlan {
     private boolean lost;
     private boolean hedged;
 
-    /** How long the nodes of this round want to be left alone, in milliseconds, as far as that can be: the shortest time. */
+    /**
+     * The shortest back-off that the nodes of this round have requested, in milliseconds, capped at the maximum pause.
+     */
     private long away = MAX_PAUSE_MILLIS;
 
     private String detail = "no attempt was made";
 
-    /** What is to be done next. */
+    /** The next step for the runner to execute. */
     public sealed interface Step {
 
-        /** Ask that node; then {@link RequestPlan#asked}. */
+        /** Send the request to this node, then call {@link RequestPlan#asked}. */
         record Ask(int node, Duration timeout) implements Step {}
 
-        /** Wait so long for an answer; then {@link RequestPlan#ended} or {@link RequestPlan#silence}. */
+        /** Wait this long for a response, then call {@link RequestPlan#ended} or {@link RequestPlan#silence}. */
         record Await(long nanos) implements Step {}
 
-        /** Leave the nodes alone for so long; then {@link RequestPlan#rested}. */
+        /** Back off for this long, then call {@link RequestPlan#rested}. */
         record Rest(long millis) implements Step {}
 
-        /** That is what became of the request; attempts still under way are to be given up. */
+        /** Final step: return this result, and cancel the attempts that are still in flight. */
         record End(RequestResult reply) implements Step {}
     }
 
-    /** Where later requests begin. */
+    /** Selects the node that later requests try first. */
     public interface Preference {
 
-        /** At {@code to} instead of {@code from}; without effect if others said so before. */
+        /** Prefers {@code to} instead of {@code from}; has no effect if another request has already changed it. */
         void prefer(int from, int to);
     }
 
     /**
-     * A request that begins at node {@code first}.
+     * Creates the plan for a request that begins at node {@code first}.
      *
-     * @param end reading of the clock at which its time is up
+     * @param end clock reading at which the request times out
      */
     public RequestPlan(
             RequestTimeouts patience,
@@ -77,10 +88,12 @@ public final class RequestPlan {
     }
 
     /**
-     * One that is of no use from some time on, if nobody has taken it by then. As soon as it is clear that nobody can, it
-     * ends, so that the caller knows at once. If an answer was lost, it may have been taken, and its answer is wanted until the end.
+     * Creates the plan for a request that is useless unless a node accepts it by a deadline. It ends as soon as no node
+     * can do so, and the caller learns this immediately. After a lost response the request may have been accepted, so
+     * attempts continue until {@code end}.
      *
-     * @param deadline reading of the clock from which nobody needs to be asked who has not been yet, not after {@code end}
+     * @param deadline clock reading after which a request that was never delivered need not be sent; not after {@code
+     *     end}
      */
     public RequestPlan(
             RequestTimeouts patience,
@@ -99,17 +112,20 @@ public final class RequestPlan {
         this.deadline = deadline;
     }
 
-    /** The first step. */
+    /** Returns the first step. */
     public Step begin(long now) {
         return ask(now);
     }
 
-    /** The node was asked as said. */
+    /** Continues after the request was sent to the node. */
     public Step asked(long now) {
         return await(now);
     }
 
-    /** The wait was over, and no answer had come. Once at a time: two nodes are enough to get past one that is silent. */
+    /**
+     * Continues after the wait ended without a response. Only one hedge runs at a time, because two nodes are enough to
+     * get past an unresponsive one.
+     */
     public Step silence(long now) {
         if (hedged) {
             lost = true;
@@ -120,7 +136,7 @@ public final class RequestPlan {
         return patience.nodes() > 1 && isTimeForAnother(now) && hedges.spend() ? ask(now) : await(now);
     }
 
-    /** An attempt ended. */
+    /** Continues with the result of an attempt. */
     public Step ended(int node, RequestResult reply, long now) {
         if (reply instanceof RequestResult.Answered answer && isFinal(answer)) {
             if (asked == 1) {
@@ -145,7 +161,7 @@ public final class RequestPlan {
         return asked % nodes == 0 ? rest(asked / nodes - 1, now) : another(now);
     }
 
-    /** The rest is over. */
+    /** Continues after the back-off. */
     public Step rested(long now) {
         return another(now);
     }
@@ -160,8 +176,7 @@ public final class RequestPlan {
     }
 
     private Step await(long now) {
-        // A little beyond the attempt's own timeout, so that its own words are heard; and never for long beyond the
-        // end.
+        // Wait slightly beyond the attempt's own timeout to receive its error, but never long beyond the end.
         long untilOver = patience.requestTimeout().plus(GRACE).toNanos();
         long wanted = hedged ? untilOver : patience.hedgeAfter().toNanos();
         return new Step.Await(Math.min(wanted, Math.max(0, end + GRACE.toNanos() - now)));
@@ -175,10 +190,10 @@ public final class RequestPlan {
         return ask(now);
     }
 
-    /** After each round; exponential with jitter, and not before a node wants to be asked again. */
+    /** Backs off after each round: exponentially with jitter, and for at least the time that the nodes requested. */
     private Step rest(int round, long now) {
         long millis = Math.min(MAX_PAUSE_MILLIS, 20L << Math.min(round, 6));
-        // Who was sent away together must not come back together.
+        // Clients that were rejected at the same time must not retry at the same time.
         long spread = away == 0 ? 0 : random.nextLong(away);
         long pause = away + spread + random.nextLong(millis / 2, millis + 1);
         away = MAX_PAUSE_MILLIS;
@@ -187,7 +202,7 @@ public final class RequestPlan {
                 : new Step.Rest(pause);
     }
 
-    /** For another attempt while none is under way, in nanoseconds. */
+    /** Returns the nanoseconds left for another attempt when none is in flight. */
     private long left(long now) {
         return (lost ? end : deadline) - now;
     }
@@ -196,7 +211,7 @@ public final class RequestPlan {
         return new Step.End(lost ? new RequestResult.Lost(detail) : new RequestResult.NotDelivered(detail));
     }
 
-    /** A node may refuse, its clock being wrong, what another one that was asked before is just deciding. */
+    /** A node with a wrong clock may reject a request that another node, tried earlier, is still deciding. */
     private boolean isFinal(RequestResult.Answered answer) {
         return answer.settles() || (!lost && running == 1);
     }

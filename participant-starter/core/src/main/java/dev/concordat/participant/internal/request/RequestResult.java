@@ -3,15 +3,15 @@ package dev.concordat.participant.internal.request;
 import dev.concordat.protocol.ProblemType;
 import java.time.Duration;
 
-/** What became of a request to the coordinators. */
+/** The result of a request to the coordinators. */
 public sealed interface RequestResult {
 
-    /** Some node answered for good: neither overloaded nor without a leader. */
+    /** A node returned a definitive response: it was neither overloaded nor without a leader. */
     record Answered(int status, String body) implements RequestResult {
 
         /**
-         * Whether it speaks of what was decided, by whichever request. Any other answer is that of one node about one
-         * request, and says nothing of what the same request did at another node.
+         * Whether the response reports the decision, regardless of which request caused it. Any other response concerns
+         * one attempt on one node, and proves nothing about the same request on another node.
          */
         public boolean settles() {
             return (status >= 200 && status < 300) || status == 409;
@@ -24,14 +24,14 @@ public sealed interface RequestResult {
     }
 
     /**
-     * Every attempt is known to have decided nothing: refused connections, and refusals that promise it.
+     * Every attempt is known to have decided nothing: the connection was refused, or the rejection guarantees it.
      *
-     * @param detail for people
-     * @param away how long the node wants to be left alone; zero if it did not say
+     * @param detail human-readable explanation
+     * @param away the back-off that the node requested; zero if it requested none
      */
     record NotDelivered(String detail, Duration away) implements RequestResult {
 
-        /** By a node that does not mind being asked again. */
+        /** Creates a result without a requested back-off. */
         public NotDelivered(String detail) {
             this(detail, Duration.ZERO);
         }
@@ -42,7 +42,7 @@ public sealed interface RequestResult {
         }
     }
 
-    /** Some attempt may have been carried out, and no answer came. */
+    /** An attempt may have been executed, but no response arrived. */
     record Lost(String detail) implements RequestResult {
         @Override
         public String toString() {
@@ -51,21 +51,22 @@ public sealed interface RequestResult {
     }
 
     /**
-     * What one attempt came to. Whatever is not a success counts only as the problem of a coordinator. The page of a
-     * proxy, whatever its status, may come after it passed the request on, and says nothing of what was decided then.
+     * Classifies the response to one attempt. An error counts only if it is a coordinator's problem details. A proxy's
+     * error page, with any status, may arrive after the proxy has forwarded the request, and proves nothing about the
+     * decision.
      *
-     * @param status of HTTP
-     * @param type of the problem; empty if it is none
-     * @param from who answered, for people
+     * @param status the HTTP status
+     * @param type the problem type; empty if the response is not a problem
+     * @param from the sender of the response, for messages
      */
     static RequestResult of(int status, String type, String body, String from) {
         return of(status, type, body, from, Duration.ZERO);
     }
 
     /**
-     * The same with what the node said of when to come again.
+     * Classifies a response that may request a back-off.
      *
-     * @param retryAfter zero if it did not say
+     * @param retryAfter zero if the node requested none
      */
     static RequestResult of(int status, String type, String body, String from, Duration retryAfter) {
         if (status < 300) {
@@ -81,12 +82,15 @@ public sealed interface RequestResult {
         return status < 500 && status != 429 ? new Answered(status, body) : new Lost(said);
     }
 
-    /** Whether a problem is one of the contract. */
+    /** Whether the problem type is one that the wire contract defines. */
     static boolean isOfACoordinator(String type) {
         return !ProblemType.slugOf(type).isEmpty();
     }
 
-    /** Not so without a leader: one is there sooner than the whole second that is the least a header can name. */
+    /**
+     * Whether to honour Retry-After. Not for a missing leader: an election ends sooner than the header's minimum of one
+     * second.
+     */
     private static boolean isBusy(String type) {
         String slug = ProblemType.slugOf(type);
         return slug.equals("overloaded") || slug.equals("rate-limited");

@@ -3,11 +3,11 @@ package dev.concordat.participant.internal.request;
 import java.time.Duration;
 
 /**
- * How many nodes a request has, and how long it waits for them.
+ * The number of nodes available to a request, and its timeouts.
  *
- * @param nodes that can be asked, counted from 0
- * @param requestTimeout of one attempt, from request to answer
- * @param hedgeAfter how long a node may keep silent before the next is asked as well
+ * @param nodes number of nodes, which are indexed from 0
+ * @param requestTimeout timeout of one attempt, from request to response
+ * @param hedgeAfter time without a response after which the next node is tried as well
  */
 public record RequestTimeouts(int nodes, Duration requestTimeout, Duration hedgeAfter) {
     public RequestTimeouts {

@@ -1,6 +1,7 @@
 /**
- * One request to the coordinators, whoever carries it out: which node is asked when, what an answer says of the
- * decision, and when the outcome is unknown. Pure: no HTTP, JSON, clock or threads; chance comes in.
+ * The rules for a request to the coordinators, independent of its transport: which node to try when, what a response
+ * proves about the decision, and when the outcome is unknown. Pure: uses no HTTP, JSON, clock or threads, and
+ * randomness is an argument.
  */
 @NullMarked
 package dev.concordat.participant.internal.request;

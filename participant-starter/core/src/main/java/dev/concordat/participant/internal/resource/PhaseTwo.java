@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries out orders on many branches at once, on threads of its own, so that phase two and business work cannot starve
- * each other. Bounded: what does not fit, or takes too long, is to be asked again. Thread-safe.
+ * Executes orders for many branches concurrently. It has its own threads, so that phase two and business work cannot
+ * starve each other. An order that exceeds the queue limit or the timeout must be retried. Thread-safe.
  */
 public final class PhaseTwo implements AutoCloseable {
 
@@ -44,14 +44,16 @@ public final class PhaseTwo implements AutoCloseable {
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
     private final AtomicInteger number = new AtomicInteger();
 
-    /** With {@code size} threads for each lane of the resource, answering within {@code patience}. */
+    /**
+     * Creates an executor with {@code size} threads per lane of the resource, which returns within {@code patience}.
+     */
     public PhaseTwo(BranchResource resource, int size, Duration patience) {
         this.resource = resource;
         this.size = size;
         this.patience = patience;
     }
 
-    /** A database that is out of reach holds up the threads of its own lane only. */
+    /** Creates the pool of one lane, so that an unreachable database blocks only that lane's threads. */
     private ThreadPoolExecutor threads(String lane) {
         ThreadPoolExecutor threads = new ThreadPoolExecutor(
                 size, size, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(MAX_WAITING), task -> {
@@ -63,19 +65,19 @@ public final class PhaseTwo implements AutoCloseable {
         return threads;
     }
 
-    /** An answer for each branch; none for a vote that could not be found out. */
+    /** Executes the order and returns a result per branch, except for votes that could not be determined. */
     public Map<BranchKey, BranchAnswer> carryOut(Order order, Collection<BranchKey> branches) {
         return carryOut(order, branches, patience);
     }
 
-    /** The same within another time; work that takes longer continues in the background. */
+    /** Executes the order with a different timeout. Work that takes longer continues in the background. */
     public Map<BranchKey, BranchAnswer> carryOut(Order order, Collection<BranchKey> branches, Duration within) {
         return run(order, branches, branch -> resource.carryOut(order, branch), within);
     }
 
     /**
-     * As {@link #carryOut}, for an order that was meant for another instance, whose address this one has now: what this one
-     * holds open under these names is something else, and ends.
+     * As {@link #carryOut}, for an order meant for another instance whose address this instance now has. Any branch
+     * that this instance holds open under the same key is different work, and is rolled back.
      */
     public Map<BranchKey, BranchAnswer> carryOutForAnother(Order order, Collection<BranchKey> branches) {
         return run(
@@ -88,7 +90,7 @@ public final class PhaseTwo implements AutoCloseable {
                 patience);
     }
 
-    /** Those of these branches, prepared here by a call that failed, that are rolled back for good. */
+    /** Rolls back branches that a failed call prepared here, and returns those that are definitely rolled back. */
     public Set<BranchKey> withdraw(Collection<BranchKey> branches) {
         Set<BranchKey> gone = new LinkedHashSet<>();
         run(Order.ABORT, branches, resource::withdraw, patience).forEach((branch, answer) -> {

@@ -1,6 +1,6 @@
 /**
- * Carries out orders on branches of any kind, apart from business work. Kinds of resources have packages of their own
- * below; no HTTP here.
+ * Executes orders for the branches of any kind of resource, isolated from business work. Each kind of resource has its
+ * own package, and this one uses no HTTP.
  */
 @NullMarked
 package dev.concordat.participant.internal.resource;

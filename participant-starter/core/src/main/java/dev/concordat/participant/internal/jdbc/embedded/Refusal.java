@@ -11,7 +11,10 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
-/** Refuses statements while the thread works for a global transaction. By proxies: this is for tests. Thread-safe. */
+/**
+ * Wraps connections so that they reject statements while the thread is in a global transaction. Dynamic proxies
+ * suffice, because embedded databases are meant for tests. Thread-safe.
+ */
 final class Refusal {
 
     private final String dataSource;
@@ -32,7 +35,7 @@ final class Refusal {
         });
     }
 
-    /** Refused is what it does, not that it is made: that may have been before the transaction began. */
+    /** Rejects a statement's execution rather than its creation, which may precede the transaction. */
     private Object around(Connection owner, Statement statement, Class<?> type) {
         return proxy(new Class<?>[] {type}, (self, method, arguments) -> {
             if (method.getName().equals("getConnection")) {
@@ -49,7 +52,7 @@ final class Refusal {
         return Proxy.newProxyInstance(Refusal.class.getClassLoader(), types, handler);
     }
 
-    /** A proxy is equal to itself alone. */
+    /** Invokes the target's method, except that a proxy equals only itself. */
     @SuppressWarnings("ReferenceEquality")
     private static @Nullable Object call(Object self, Object target, Method method, Object @Nullable [] arguments)
             throws Throwable {
@@ -63,7 +66,7 @@ final class Refusal {
         }
     }
 
-    /** Dooms the transaction too, as the application may swallow what is thrown here. */
+    /** Also marks the transaction rollback-only, because the application may swallow the exception. */
     private void check(boolean isQuery) {
         BranchScope.current().ifPresent(scope -> {
             if (scope.isReadOnly()) {

@@ -6,15 +6,15 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
 /**
- * An embedded in-memory database: works as ever outside of global transactions, and refuses every statement inside of
- * one, which it would carry out whatever the outcome. Reads are refused too: what a statement does is known to the
- * database alone.
+ * Wraps an embedded in-memory database and rejects every statement inside a global transaction, because its effects
+ * would persist regardless of the outcome. Reads are rejected too, since only the database knows whether a statement
+ * writes. Outside global transactions the database works as usual.
  */
 public final class RefusingDataSource extends DelegatingDataSource {
 
     private final Refusal refusal;
 
-    /** {@code name} is the one that would exclude it. */
+    /** {@code name} is the name to list in {@code concordat.participant.excluded-data-sources} to exclude it. */
     public RefusingDataSource(DataSource target, String name) {
         super(target);
         this.refusal = new Refusal(name);

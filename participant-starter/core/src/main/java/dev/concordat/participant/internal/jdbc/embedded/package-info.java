@@ -1,6 +1,6 @@
 /**
- * In-memory databases of the application, as in its tests. They take no part, and refuse what a global transaction
- * does to them.
+ * Wrappers for an application's in-memory databases, as used in tests. These databases cannot participate, so the
+ * wrappers reject statements inside a global transaction.
  */
 @NullMarked
 package dev.concordat.participant.internal.jdbc.embedded;

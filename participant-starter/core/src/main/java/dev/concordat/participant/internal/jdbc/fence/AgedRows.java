@@ -32,13 +32,17 @@ final class AgedRows {
     private final Gid.Owner owner;
     private final Duration retention;
 
-    /** A place in the order in which rows are read. */
+    /** A cursor position in the order in which rows are read. */
     record Position(String created, String transaction, String branch) {
 
         static final Position START = new Position("-infinity", "", "");
     }
 
-    /** @param row null if no coordinator would accept an inquiry about it */
+    /**
+     * A row with its position.
+     *
+     * @param row null if no coordinator would accept an inquiry about it
+     */
     record Entry(Position position, PurgeRule.@Nullable Row row) {}
 
     AgedRows(DataSource phaseTwo, Gid.Owner owner, Duration retention) {
@@ -49,7 +53,7 @@ final class AgedRows {
         jdbc.setQueryTimeout(TIMEOUT_SECONDS);
     }
 
-    /** The statement that lets this role delete rows; empty if it already may. */
+    /** Returns the statement that lets this role delete rows; empty if it already may. */
     Optional<String> missingGrant() {
         String table = fence.get().name();
         return jdbc
@@ -61,7 +65,7 @@ final class AgedRows {
                 .findFirst();
     }
 
-    /** The next rows, oldest first. */
+    /** Returns the next rows, oldest first. */
     List<Entry> after(Position position, int limit) {
         String sql = """
                 select transaction_id, branch, kind, created_at::text as created, now() as now,

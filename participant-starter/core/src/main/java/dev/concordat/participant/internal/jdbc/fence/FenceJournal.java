@@ -7,21 +7,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rows that prove what became of the branches of this participant. A row once visible never changes. Work rows are
- * not written through this port: they are part of the branch's own transaction.
+ * Access to the fence rows that prove the outcomes of this participant's branches. A visible row never changes. Work
+ * rows are not written through this port, because they are part of the branch's own transaction.
  */
 public interface FenceJournal {
 
-    /** What the visible row says; empty proves nothing, the branch may be in flight or prepared. */
+    /** Returns the kind of the visible row. Empty proves nothing: the branch may be in flight or prepared. */
     Optional<FenceKind> find(BranchKey key);
 
-    /** The same of several, in one look; of what is not in the result nothing is proved. */
+    /** Like {@link #find}, for several branches in one query. Absence from the result proves nothing. */
     Map<BranchKey, FenceKind> findAll(Collection<BranchKey> keys);
 
     /**
-     * Makes late work of a branch fail. Durable on return.
+     * Writes a tombstone, which makes late work of the branch fail. Durable on return.
      *
-     * @return false if the key is held by a transaction in flight or prepared, or if a row is there already: look again
+     * @return false if an in-flight or prepared transaction holds the key, or a row already exists; the caller must
+     *     then read the evidence again
      */
     boolean leaveTombstone(BranchKey key);
 }

@@ -17,15 +17,15 @@ public final class FenceLocation implements Supplier<FenceTable> {
     private final JdbcTemplate jdbc;
     private final AtomicReference<@Nullable FenceTable> found = new AtomicReference<>();
 
-    /** With connections that no branch is ever bound to. */
+    /** The connections of {@code phaseTwo} must never be bound to a branch. */
     public FenceLocation(DataSource phaseTwo) {
         this.jdbc = new JdbcTemplate(phaseTwo);
     }
 
     /**
-     * The table, with the schema that it stands in.
+     * Returns the table, qualified by its schema.
      *
-     * @throws IllegalStateException if it is not there
+     * @throws IllegalStateException if the table does not exist
      */
     @Override
     public FenceTable get() {

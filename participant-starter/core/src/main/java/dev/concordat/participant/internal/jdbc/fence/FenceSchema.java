@@ -17,8 +17,8 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /**
- * Makes the fence table where it is missing, and leaves it alone where it is there, whoever made it. Several instances
- * may do so at once. Thread-safe.
+ * Creates the fence table if it is missing, and leaves an existing table unchanged, however it was created. Several
+ * instances may do so concurrently. Thread-safe.
  */
 public final class FenceSchema {
 
@@ -36,10 +36,10 @@ public final class FenceSchema {
              order by p.pubname
             """;
 
-    /** Where the SQL stands, in the jar of the migrations. */
+    /** The location of the SQL script in the migrations jar. */
     static final String SCRIPT = "db/participant/V1__concordat_fence.sql";
 
-    /** One lock in each database for those that make the table; the number means nothing. */
+    /** Key of the advisory lock that serializes table creation in each database; the value is arbitrary. */
     private static final long LOCK = 0x636f_6e63_6f72_6461L;
 
     private static final int ATTEMPTS = 5;
@@ -47,25 +47,25 @@ public final class FenceSchema {
     private static final String NO_SCHEMA = "3F000";
     private static final String READ_ONLY = "25006";
 
-    /** Somebody else, who does not know of the lock, made it in the meantime. */
+    /** SQLSTATEs that mean that another session, which does not use the lock, created the table concurrently. */
     private static final Set<String> OVERTAKEN = Set.of("23505", "42P07", "42710", "55P03", "40P01");
 
     private final DataSource dataSource;
 
-    /** What came of it. */
+    /** The result of {@link FenceSchema#ensure}. */
     public enum Result {
-        /** It was there already. */
+        /** The table already existed. */
         PRESENT,
-        /** It was made. */
+        /** The table was created. */
         MADE
     }
 
-    /** With connections that may stand in auto-commit mode, of the role that will write the rows. */
+    /** The connections must use the role that will write the rows, and may be in auto-commit mode. */
     public FenceSchema(DataSource dataSource) {
         this.dataSource = dataSource;
     }
 
-    /** The statements that make the table. */
+    /** Returns the statements that create the table. */
     public static String sql() {
         try (InputStream script = FenceSchema.class.getClassLoader().getResourceAsStream(SCRIPT)) {
             return new String(
@@ -78,10 +78,10 @@ public final class FenceSchema {
     }
 
     /**
-     * Makes the table in the schema that is first in the search path, if no schema of the path has it.
+     * Creates the table in the first schema of the search path, unless a schema on the path already has it.
      *
-     * @throws MissingFenceException if this role cannot make it, with what to run instead
-     * @throws SQLException if the database cannot be asked
+     * @throws MissingFenceException if this role cannot create it; the exception has the SQL to run instead
+     * @throws SQLException if the database cannot be queried
      */
     public Result ensure() throws SQLException {
         try (Connection connection = dataSource.getConnection()) {
@@ -134,7 +134,7 @@ public final class FenceSchema {
         return "t".equals(text(connection, "select to_regclass('" + FenceTable.NAME + "') is not null"));
     }
 
-    /** All or nothing, and by one at a time. */
+    /** Creates the table atomically, one instance at a time. */
     private static void make(Connection connection) throws SQLException {
         boolean autoCommit = connection.getAutoCommit();
         connection.setAutoCommit(false);

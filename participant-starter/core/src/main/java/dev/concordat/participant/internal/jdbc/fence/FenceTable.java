@@ -7,11 +7,11 @@ import java.util.Collection;
 import java.util.stream.Collectors;
 
 /**
- * The statements of the fence table. Values stand in literals where a statement shares a batch with one that takes no
- * parameters; their alphabets hold neither quotes nor backslashes. The schema is always named: the search path is the
- * application's, and may differ from one transaction to the next.
+ * Builds the SQL statements for the fence table. Values are inlined as literals where a statement shares a batch with
+ * one that takes no parameters; they can contain neither quotes nor backslashes. The table is always schema-qualified,
+ * because the application controls the search path and may change it between transactions.
  *
- * @param schema in which the table stands
+ * @param schema the schema that contains the table
  */
 public record FenceTable(String schema) {
 
@@ -22,7 +22,7 @@ public record FenceTable(String schema) {
         return '"' + schema.replace("\"", "\"\"") + "\"." + NAME;
     }
 
-    /** The work row; fails on the key if a tombstone or another work row is there. */
+    /** Returns the insert of the work row, which violates the key if a tombstone or another work row exists. */
     public String insertWork(Gid.Owner owner, BranchKey key) {
         return insert(owner, key, "work");
     }
@@ -37,13 +37,13 @@ public record FenceTable(String schema) {
                 + owner.cluster() + "')";
     }
 
-    /** The kind of the row of a branch, as a query of one column and at most one row. */
+    /** Returns a query for the kind of a branch's row, with one column and at most one row. */
     String selectKind(Gid.Owner owner, BranchKey key) {
         return "select kind from " + name() + " where transaction_id = '" + key.transaction() + "' and branch = '"
                 + key.branch() + "' and participant = '" + owner.participant() + "'";
     }
 
-    /** What this participant has there of these transactions, of which there is at least one: their other branches too. */
+    /** Returns a query for this participant's rows of all branches of these transactions, which must not be empty. */
     String selectOf(Gid.Owner owner, Collection<TransactionId> transactions) {
         return transactions.stream()
                 .map(TransactionId::value)

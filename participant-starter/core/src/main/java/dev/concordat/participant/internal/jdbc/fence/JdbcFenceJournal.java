@@ -21,7 +21,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The fence in the application's own database, over connections that belong to phase two. Thread-safe. */
+/** Stores the fence in the application's own database, using the connections of phase two. Thread-safe. */
 public final class JdbcFenceJournal implements FenceJournal {
 
     private static final String LOCK_NOT_AVAILABLE = "55P03";
@@ -31,7 +31,7 @@ public final class JdbcFenceJournal implements FenceJournal {
     private final Gid.Owner owner;
     private final Duration lockTimeout;
 
-    /** With connections that no branch is ever bound to. */
+    /** The connections of {@code phaseTwo} must never be bound to a branch. */
     public JdbcFenceJournal(DataSource phaseTwo, Gid.Owner owner, Duration lockTimeout) {
         this.jdbc = new JdbcTemplate(phaseTwo);
         this.fence = new FenceLocation(phaseTwo);
@@ -77,7 +77,7 @@ public final class JdbcFenceJournal implements FenceJournal {
         String tombstone = fence.get().insertTombstone(owner, key);
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
-            // The insert waits for whoever holds the key; a prepared holder would keep it waiting until the outcome.
+            // The insert waits for the transaction that holds the key; a prepared one would block it until the outcome.
             statement.execute("set local lock_timeout = " + lockTimeout.toMillis());
             int rows = statement.executeUpdate(tombstone);
             connection.commit();

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.jdbc.fence;
 
 import java.sql.SQLException;
 
-/** The fence table is missing, and the role of the application cannot make it. */
+/** Thrown if the fence table is missing and the application's role cannot create it. */
 public final class MissingFenceException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
@@ -19,7 +19,7 @@ public final class MissingFenceException extends RuntimeException {
         this.schema = schema;
     }
 
-    /** What somebody who may has to run in this database, once. */
+    /** Returns the SQL that a privileged user must run once in this database. */
     public String remedySql() {
         String quoted = quote(role);
         String path = schema.isEmpty() ? "" : "set search_path = " + quote(schema) + ";\n";

@@ -1,6 +1,4 @@
-/**
- * The fence as a table of the application's own database.
- */
+/** Creates, reads, writes and purges the fence table in the application's own database. */
 @NullMarked
 package dev.concordat.participant.internal.jdbc.fence;
 
