@@ -1,10 +1,11 @@
-# Three coordinators, the sample bank and what it needs:  mvn -Dmaven.test.skip package && docker compose up --build
+# Three coordinators, the sample bank and its dependencies:
+# mvn -Dmaven.test.skip package && docker compose up --build
 # The ports are published on the loopback address only. The tokens are for this example: set your own.
-# Names of variables are those of the properties, in capitals and without dashes.
+# Variable names are the property names in upper case, without dashes.
 
 x-coordinator: &coordinator
   build: ./coordinator
-  # The heap is 60 % of it.
+  # The heap is 60 % of this limit.
   mem_limit: 1g
   restart: unless-stopped
   healthcheck: &healthy
@@ -27,7 +28,7 @@ x-coordinator-environment: &coordinator-environment
   CONCORDAT_RAFT_TRUSTEDNETWORK: "true"
   CONCORDAT_SECURITY_TOKEN: &token ${CONCORDAT_TOKEN:-example-token-change-me}
   CONCORDAT_SECURITY_OPERATORTOKEN: ${CONCORDAT_OPERATOR_TOKEN:-example-operator-token-change-me}
-  # What has ended, for people. The coordinators do not wait for this database.
+  # The history of finished transactions, for operators. The coordinators do not wait for this database.
   CONCORDAT_HISTORY_URL: jdbc:postgresql://history:5432/history
   CONCORDAT_HISTORY_USERNAME: concordat
   CONCORDAT_HISTORY_PASSWORD: &password ${POSTGRES_PASSWORD:-example-password-change-me}
@@ -76,7 +77,7 @@ services:
 
   postgres:
     image: postgres:17
-    # Two-phase commit is off in PostgreSQL until this is set: at least the sum of the services' pools.
+    # PostgreSQL disables two-phase commit until this is set. Use at least the sum of the services' pool sizes.
     command: ["postgres", "-c", "max_prepared_transactions=100"]
     environment:
       POSTGRES_USER: concordat
@@ -86,7 +87,7 @@ services:
       - postgres:/var/lib/postgresql/data
       - ./sample-bank/compose/databases.sql:/docker-entrypoint-initdb.d/databases.sql:ro
     healthcheck:
-      # By TCP: while the image initialises itself it answers on its socket alone.
+      # Uses TCP, because during its initialisation the image already responds on the Unix socket.
       test: ["CMD", "pg_isready", "-h", "127.0.0.1", "-U", "concordat", "-d", "transfer"]
       interval: 2s
       timeout: 3s
@@ -137,7 +138,7 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://postgres:5432/transfer
       CONCORDAT_PARTICIPANT_NAME: transfer
       CONCORDAT_PROPAGATION_HOSTS: bank-a,bank-b
-    # As flags: a variable's name cannot spell the dash in the name of a bank.
+    # Passed as flags, because a variable name cannot contain the dash in a bank's name.
     command: ["--transfer.banks.bank-a=http://bank-a:8711", "--transfer.banks.bank-b=http://bank-b:8712"]
     ports: ["127.0.0.1:8710:8710"]
 

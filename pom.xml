@@ -38,22 +38,24 @@
     <doclint>all,-missing</doclint>
     <maven.javadoc.failOnWarnings>true</maven.javadoc.failOnWarnings>
 
-    <!-- Which ways of failing CrashMatrixIT plays; empty for what every build plays. -->
+    <!-- The failure modes that CrashMatrixIT runs; empty for the default set of every build. -->
     <crash.ways></crash.ways>
     <skipTests>false</skipTests>
-    <!-- Options of the JVMs of tests. Most of their time is spent in starting, so they are those that start soon; to verify
-         what a compiler made is an eighth of that. -->
-    <!-- With one compiler Java keeps little room for code, and looks through the whole heap for some more again and again. -->
+    <!-- Options of the test JVMs, chosen for fast startup, which dominates their run time. Bytecode verification
+         accounts for an eighth of it. -->
+    <!-- With only the C1 compiler, the default code cache is small, and the JVM runs repeated full GCs to free space in
+         it. -->
     <it.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</it.jvm>
     <unit.jvm>${it.jvm}</unit.jvm>
-    <!-- How many JVMs share the test classes of a module: more than one where they mostly wait, and share nothing. Maven's own JVM
-         looks through the classes to divide them, so this is for those that are compiled for Java 17. -->
+    <!-- Number of JVMs that share a module's test classes. Use more than one if the tests mostly wait and share no
+         state. Maven's own JVM scans the classes to distribute them, so this works only for modules compiled for Java
+         17. -->
     <it.forks>1</it.forks>
-    <!-- Of the integration tests, those tagged so are left to the profile of that name; empty for none. -->
+    <!-- Integration tests with this tag run only in the profile of the same name; empty to exclude none. -->
     <it.excluded>long</it.excluded>
     <it.groups></it.groups>
     <unit.forks>1</unit.forks>
-    <!-- How long no coordinator answers in ComingBackIT. -->
+    <!-- How long the coordinators are unreachable in ComingBackIT. -->
     <away.millis>2000</away.millis>
     <history.transactions>1000</history.transactions>
     <!-- So that -Dtest= and -Dit.test= may name a test of one module only. -->
@@ -88,8 +90,8 @@
     <wiremock.version>3.13.2</wiremock.version>
 
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone.checks>
-    <!-- In tests every build looks for what is surely wrong. The rest would take three times as long as to compile them: CI looks
-         for it, with -Derror-prone.of.tests= -->
+    <!-- By default, test code gets only the error-level checks, because the others take three times as long as
+         compiling it. CI enables all of them with -Derror-prone.of.tests= -->
     <error-prone.of.tests>-XepDisableAllWarnings -Xep:NullAway:OFF</error-prone.of.tests>
 
     <spring-boot.run.skip>true</spring-boot.run.skip>
@@ -245,7 +247,7 @@
         <artifactId>archunit-junit5</artifactId>
         <version>${archunit.version}</version>
       </dependency>
-      <!-- Its classes know what a manifest may say. -->
+      <!-- Its model classes define the valid fields of a Kubernetes manifest. -->
       <dependency>
         <groupId>io.kubernetes</groupId>
         <artifactId>client-java-api</artifactId>
@@ -299,11 +301,12 @@
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
               <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic</arg>
-              <!-- What Javadoc would stumble over: a link that leads nowhere, a parameter that is not there. -->
+              <!-- Detects errors that would fail Javadoc, such as broken links and unknown parameters. -->
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-Xdoclint/package:-dev.concordat.coordinator.log.wire</arg>
               <arg>-Werror</arg>
-              <!-- A compiler is over before its own code would pay for being compiled well: less than half of the time. -->
+              <!-- The compiler exits before C2 compilation would pay off; with only C1 it takes less than half the
+                   time. -->
               <arg>-J-XX:TieredStopAtLevel=1</arg>
               <arg>-J-XX:+UseSerialGC</arg>
               <arg>-J-XX:+UnlockDiagnosticVMOptions</arg>
@@ -375,14 +378,14 @@
             <excludedGroups>${it.excluded}</excludedGroups>
             <systemPropertyVariables>
               <away.millis>${away.millis}</away.millis>
-              <!-- Coordinators from an unpacked jar (UnpackedJar). -->
+              <!-- Starts coordinators from an unpacked jar (UnpackedJar). -->
               <quick.start>true</quick.start>
               <history.transactions>${history.transactions}</history.transactions>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>
-        <!-- Knows nothing of toolchains: mutation.jvm runs the tests, and has to be Java 25 for the coordinator. -->
+        <!-- PIT does not support toolchains: mutation.jvm runs the tests, and must be Java 25 for the coordinator. -->
         <plugin>
           <groupId>org.pitest</groupId>
           <artifactId>pitest-maven</artifactId>
@@ -399,10 +402,11 @@
               <param>*IT</param>
               <param>*FuzzTest</param>
               <param>*ArchitectureTest</param>
-              <!-- Counts the memory of the JVM, for seconds. -->
+              <!-- Measures the JVM's memory, which takes seconds. -->
               <param>*MemoryTest</param>
             </excludedTestClasses>
-            <!-- As by default, and locks: who never lets go of one is noticed by a JVM that hangs, each time. -->
+            <!-- The default list plus locks: a mutant that never releases a lock is always detected, but only by
+                 hanging the JVM. -->
             <avoidCallsTo>
               <param>java.util.logging</param>
               <param>org.apache.commons.logging</param>
@@ -421,7 +425,7 @@
             <jvmArgs>
               <value>--enable-native-access=ALL-UNNAMED</value>
               <value>-XX:+EnableDynamicAgentLoading</value>
-              <!-- A JVM begins anew after each mutant that hangs: it has to begin fast. -->
+              <!-- PIT restarts the JVM after each mutant that hangs, so startup must be fast. -->
               <value>-XX:TieredStopAtLevel=1</value>
               <value>-XX:+UseSerialGC</value>
               <value>-Xmx600m</value>
@@ -462,7 +466,8 @@
         </executions>
         <configuration>
           <version>${jdk.range}</version>
-          <!-- Also where Maven runs on the right one: what is started by the name of java would be whatever the PATH has first. -->
+          <!-- Also when Maven runs on a matching JDK: otherwise a fork started as "java" would use the first one on the
+               PATH. -->
           <useJdk>Never</useJdk>
         </configuration>
       </plugin>
@@ -508,7 +513,7 @@
   </build>
 
   <profiles>
-    <!-- mvn -q -Pdemo: builds without tests, then plays the story of sample-bank/demo. -->
+    <!-- mvn -q -Pdemo: builds without tests, then runs the demo in sample-bank/demo. -->
     <profile>
       <id>demo</id>
       <properties>
@@ -519,7 +524,8 @@
         <defaultGoal>verify</defaultGoal>
       </build>
     </profile>
-    <!-- mvn -Pquick test: what only computes, with few seeds; no processes, no elections, no model checker, no samples. -->
+    <!-- mvn -Pquick test: only the in-memory tests, with few seeds; no processes, elections, model checker or
+         samples. -->
     <profile>
       <id>quick</id>
       <properties>
@@ -543,7 +549,7 @@
                 <exclude>**/rest/*Test.java</exclude>
                 <exclude>**/*ApplicationTest.java</exclude>
                 <exclude>**/LocalPostgresTest.java</exclude>
-                <!-- They wait for time to pass, count memory, or start a context for each test. -->
+                <!-- These tests wait in real time, measure memory, or start an application context for each test. -->
                 <exclude>**/PrepareRoundTest.java</exclude>
                 <exclude>**/UndeliveredMemoryTest.java</exclude>
                 <exclude>**/SlicesTest.java</exclude>
@@ -555,8 +561,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Plong verify: the integration tests that take minutes, as they kill, upgrade and restore processes or take disks from them.
-         CI plays them after the others. -->
+    <!-- mvn -Plong verify: the integration tests that take minutes, because they kill, upgrade and restore processes or
+         remove their disks. CI runs them after the others. -->
     <profile>
       <id>long</id>
       <properties>
@@ -565,7 +571,7 @@
         <it.excluded></it.excluded>
       </properties>
     </profile>
-    <!-- Whoever names a test with -Dit.test means it. -->
+    <!-- A test that is named with -Dit.test runs even if its tag is normally excluded. -->
     <profile>
       <id>named</id>
       <activation><property><name>it.test</name></property></activation>
@@ -573,14 +579,15 @@
         <it.excluded></it.excluded>
       </properties>
     </profile>
-    <!-- mvn -Psoak -pl coordinator,docs/spec -am test: the simulation, the whole model and the fuzzing alone, for as long as one likes;
-         mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: the atomicity probe, and starts that find the
-         coordinators away for half a minute;
+    <!-- mvn -Psoak -pl coordinator,docs/spec -am test: only the simulation, the full model and the fuzzing, for any
+         length of time;
+         mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: the atomicity probe, and startups during
+         which the coordinators are unreachable for half a minute;
          mvn -Psoak -Dskip.unit.tests -Dit.test=HistoryLoadIT -pl coordinator -am verify: the history under load. -->
     <profile>
       <id>soak</id>
       <properties>
-        <!-- What computes for hours is worth compiling well. -->
+        <!-- Runs that take hours benefit from the C2 compiler. -->
         <unit.jvm>-XX:+UseSerialGC</unit.jvm>
         <test>SimulationTest,SimulationMutantTest,ModelTest,DecoderFuzzTest,EndpointFuzzTest,HeaderFuzzTest,WebFuzzTest,ColdStartSoakTest</test>
         <spotless.check.skip>true</spotless.check.skip>
@@ -604,7 +611,7 @@
                 <simulation.threads>${simulation.threads}</simulation.threads>
                 <fuzz.inputs>${fuzz.inputs}</fuzz.inputs>
                 <soak>true</soak>
-                <!-- The minutes that end a reader that never comes to an end are measured for the build. -->
+                <!-- The timeouts that stop a looping parser are sized for the regular build. -->
                 <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
               </systemPropertyVariables>
             </configuration>
@@ -612,7 +619,8 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Pmutation -pl participant-starter,coordinator -am test: mutates the code and counts what the unit tests notice. -->
+    <!-- mvn -Pmutation -pl participant-starter,coordinator -am test: mutates the code and counts the mutants that the
+         unit tests kill. -->
     <profile>
       <id>mutation</id>
       <properties>
@@ -623,7 +631,8 @@
         <mutation.jvm>${java.home}/bin/java</mutation.jvm>
       </properties>
     </profile>
-    <!-- mvn -Pcrash verify: builds without unit tests, then plays the crash matrix in all ways, and the broken builds. -->
+    <!-- mvn -Pcrash verify: builds without unit tests, then runs the crash matrix in all failure modes, and the
+         negative controls. -->
     <profile>
       <id>crash</id>
       <properties>
@@ -642,8 +651,9 @@
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
-    <!-- mvn -q -T 1 -Pbenchmark,goals -pl verification/benchmark -am clean verify: the same, and beside it everything that a goal was set
-         for; some two hours. Figures of an earlier run would stay in the table, so clean. -->
+    <!-- mvn -q -T 1 -Pbenchmark,goals -pl verification/benchmark -am clean verify: the same, plus every measurement
+         that has a performance goal; takes about two hours. Without clean, results of an earlier run would stay in the
+         table. -->
     <profile>
       <id>goals</id>
       <properties>
@@ -652,7 +662,7 @@
         <skipITs>true</skipITs>
       </properties>
     </profile>
-    <!-- mvn -q -Pchaos verify: builds without tests, then runs a campaign of verification/chaos. Needs root. -->
+    <!-- mvn -q -Pchaos verify: builds without tests, then starts a chaos run of verification/chaos. Needs root. -->
     <profile>
       <id>chaos</id>
       <properties>

@@ -4,7 +4,7 @@ RUN useradd --system --uid 10001 --create-home concordat \
  && mkdir /data /opt/concordat && chown concordat /data /opt/concordat
 USER concordat
 WORKDIR /home/concordat
-# A node practises while the image is built, so that those that run start in half the time.
+# A training run during the image build creates an AOT cache, which halves a node's startup time.
 RUN --mount=type=bind,source=target/concordat-coordinator.jar,target=/tmp/concordat-coordinator.jar \
     java -jar /tmp/concordat-coordinator.jar unpack --to=/opt/concordat
 VOLUME /data

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-coordinator</artifactId>
   <name>Concordat :: coordinator</name>
-  <description>The service: takes decisions, keeps them in a replicated log, delivers them to the participants</description>
+  <description>The coordinator service: decides transactions, stores the decisions in a replicated log and delivers them to participants</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -46,7 +46,7 @@
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-ui</artifactId>
     </dependency>
-    <!-- The console: templates for the browser, and what finds them on the class path. -->
+    <!-- The console's browser templates, and the locator that finds them on the class path. -->
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>lit-html</artifactId>
@@ -56,7 +56,7 @@
       <artifactId>webjars-locator-lite</artifactId>
     </dependency>
 
-    <!-- For the pages of docs that every node serves. -->
+    <!-- Renders the documentation pages that every node serves. -->
     <dependency>
       <groupId>org.commonmark</groupId>
       <artifactId>commonmark</artifactId>
@@ -70,7 +70,8 @@
       <artifactId>commonmark-ext-heading-anchor</artifactId>
     </dependency>
 
-    <!-- Judges JSON Web Tokens. The rest of Spring Security is left out: who may do what is said at each call. -->
+    <!-- Validates JSON Web Tokens. The rest of Spring Security is not used, because each endpoint checks its own
+         authorization. -->
     <dependency>
       <groupId>org.springframework.security</groupId>
       <artifactId>spring-security-oauth2-jose</artifactId>
@@ -97,7 +98,7 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
-    <!-- gRPC, Netty and Protocol Buffers inside Ratis are relocated (ratis-thirdparty): no clash with ours. -->
+    <!-- Ratis relocates its gRPC, Netty and Protocol Buffers (ratis-thirdparty), so they do not conflict with ours. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
@@ -117,13 +118,12 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- Reads the arguments of the operator's commands; a node itself takes Spring's. -->
+    <!-- Parses the arguments of the operator commands; a node itself uses Spring's argument handling. -->
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
-    <!-- For the history. The libraries alone, without Spring Boot's modules for them: those would want a database of every
-         node. -->
+    <!-- For the history. Only the libraries: Spring Boot's modules for them would require a database on every node. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-db-migrations</artifactId>
@@ -147,7 +147,7 @@
       <scope>runtime</scope>
     </dependency>
 
-    <!-- The starter's pure parts take part in the simulation. -->
+    <!-- The simulation runs the starter's pure logic. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-participant-core</artifactId>
@@ -212,7 +212,7 @@
   </dependencies>
 
   <build>
-    <!-- The launchers and the tests of other modules look for target/concordat-coordinator.jar. -->
+    <!-- The launchers and the tests of other modules expect target/concordat-coordinator.jar. -->
     <finalName>concordat-coordinator</finalName>
     <resources>
       <resource>
@@ -246,13 +246,14 @@
         <groupId>io.github.ascopes</groupId>
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
-          <!-- Else classes of messages that were renamed stay and no longer compile, and deleted ones stay away. -->
+          <!-- Otherwise the classes of renamed messages remain and fail to compile, and deleted classes are not
+               regenerated. -->
           <cleanOutputDirectories>true</cleanOutputDirectories>
           <incrementalCompilation>${protobuf.incremental}</incrementalCompilation>
         </configuration>
         <executions>
           <execution>
-            <!-- The name that it has in the parent, so that it runs once. -->
+            <!-- Same id as in the parent, so that the execution runs only once. -->
             <id>generate</id>
             <goals>
               <goal>generate</goal>
@@ -264,7 +265,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
-          <!-- Where the jar begins is for Java 17, so that an older Java than the others need can read it and say so. -->
+          <!-- The jar's entry point is compiled for Java 17, so that a JVM that is too old for the rest can report
+               that. -->
           <execution>
             <id>default-compile</id>
             <configuration>
@@ -334,7 +336,8 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Classes that are generated anew have all others compiled anew. A message that was renamed needs a build without this profile. -->
+    <!-- Regenerating the Protobuf classes forces a full recompilation. After renaming a message, build without this
+         profile. -->
     <profile>
       <id>quick</id>
       <properties>
@@ -347,7 +350,8 @@
         <protobuf.incremental>true</protobuf.incremental>
       </properties>
     </profile>
-    <!-- What JMH measures, as a plain jar: classes inside of an executable one cannot be used. -->
+    <!-- Packages the classes that JMH measures as a plain jar, because an executable jar cannot be used as a
+         dependency. -->
     <profile>
       <id>benchmark</id>
       <build>
@@ -381,7 +385,7 @@
         <skipITs>false</skipITs>
         <it.test>*Benchmark,UndeliveredMemoryTest,SummariesTest</it.test>
         <it.forks>1</it.forks>
-        <!-- A million transactions are in the memory of the process that measures. -->
+        <!-- The measuring process holds a million transactions in memory. -->
         <it.jvm>-Xms1536m -Xmx1536m -Xmn128m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</it.jvm>
       </properties>
       <build>

@@ -12,7 +12,7 @@
   <description>Makes a Spring Boot application a participant and an initiator of global transactions</description>
   <properties>
     <java.version>17</java.version>
-    <!-- Each with a PostgreSQL and application contexts of its own. -->
+    <!-- Each fork has its own PostgreSQL and application contexts. -->
     <it.forks>2</it.forks>
     <unit.forks>2</unit.forks>
   </properties>
@@ -34,7 +34,7 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
 
-    <!-- Used where the application has them. -->
+    <!-- Optional integrations, used if the application has them on its class path. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-webmvc</artifactId>
@@ -106,13 +106,13 @@
       <version>${resilience4j.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- Every participant has it; an application that only begins transactions need not. -->
+    <!-- Every participant has the driver; an application that only initiates transactions does not need it. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Annotations in the driver's classes, which the compiler misses otherwise. -->
+    <!-- The compiler needs the annotations that the driver's classes refer to. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
@@ -140,19 +140,19 @@
       <artifactId>spring-cloud-starter-openfeign</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- A database that can take no part. -->
+    <!-- Database access that cannot participate in a global transaction. -->
     <dependency>
       <groupId>io.r2dbc</groupId>
       <artifactId>r2dbc-spi</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Its locks are rows in a table. -->
+    <!-- Implements locks as rows in a table. -->
     <dependency>
       <groupId>org.springframework.integration</groupId>
       <artifactId>spring-integration-jdbc</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Libraries with tables and transactions of their own. -->
+    <!-- Libraries that have their own tables and transactions. -->
     <dependency>
       <groupId>org.springframework.session</groupId>
       <artifactId>spring-session-jdbc</artifactId>
@@ -169,7 +169,7 @@
       <version>6.9.2</version>
       <scope>test</scope>
     </dependency>
-    <!-- Annotations in their classes, which the compiler misses otherwise. -->
+    <!-- The compiler needs the annotations that these libraries' classes refer to. -->
     <dependency>
       <groupId>com.google.code.findbugs</groupId>
       <artifactId>jsr305</artifactId>
@@ -191,7 +191,7 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What stands in tests of applications, and what changes schemas. -->
+    <!-- Embedded databases that applications use in tests, and schema migration tools. -->
     <dependency>
       <groupId>com.h2database</groupId>
       <artifactId>h2</artifactId>
@@ -237,7 +237,7 @@
       <artifactId>spring-context-support</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- What other annotations stand beside ours. -->
+    <!-- Libraries whose annotations are used together with the starter's. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-aspectj</artifactId>
@@ -328,7 +328,7 @@
       <properties>
         <targetClasses>dev.concordat.participant.*</targetClasses>
         <targetTests>dev.concordat.participant.*</targetTests>
-        <!-- Which beans there are only an application context shows (docs/testing.md). -->
+        <!-- Only tests with an application context can verify which beans exist (docs/testing.md). -->
         <excludedClasses>dev.concordat.participant.autoconfigure.*AutoConfiguration,dev.concordat.participant.autoconfigure.*AutoConfiguration$*</excludedClasses>
         <mutation.threshold>90</mutation.threshold>
       </properties>
@@ -340,7 +340,7 @@
             <configuration>
               <excludedTestClasses combine.children="append">
                 <param>*EmbeddedApplicationTest</param>
-                <!-- Looks at classes and runs none. -->
+                <!-- Inspects classes without running them. -->
                 <param>*UserBeansTest</param>
               </excludedTestClasses>
             </configuration>

@@ -14,7 +14,7 @@ json='Content-Type: application/json'
 id=$(curl -sSf -H "$json" -d '{"name":"order","timeout":"PT20S"}' "$coordinator/v1/transactions" \
   | grep -o '"transaction":"[0-9A-Z]*"' | cut -d'"' -f4)
 
-# 2. Enlist each branch before its work, so that an abort reaches it whatever happens next. No vote: it will be asked.
+# 2. Enlist each branch before its work, so that an abort always reaches it. The coordinator requests the votes later.
 curl -sSf -o /dev/null -H "$json" -d '{"branch":"1","participant":"north"}' "$coordinator/v1/transactions/$id/branches"
 curl -sSf -o /dev/null -H "$json" -d '{"branch":"2","participant":"south"}' "$coordinator/v1/transactions/$id/branches"
 
@@ -22,5 +22,5 @@ curl -sSf -o /dev/null -H "$json" -d '{"branch":"2","participant":"south"}' "$co
 curl -sSf -o /dev/null -H "$json" -d "{\"transaction\":\"$id\",\"branch\":\"1\",\"items\":$1}" "$north/reserve"
 curl -sSf -o /dev/null -H "$json" -d "{\"transaction\":\"$id\",\"branch\":\"2\",\"items\":$2}" "$south/reserve"
 
-# 4. Commit: the coordinator asks both, decides, and tells both. 200 is committed, 409 aborted.
+# 4. Commit: the coordinator collects both votes, decides, and delivers the decision. 200 is committed, 409 aborted.
 curl -sS -w '\n' -H "$json" -X POST -d '{}' "$coordinator/v1/transactions/$id/commit"

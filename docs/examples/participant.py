@@ -3,8 +3,8 @@
 
     python3 participant.py NAME PORT DATABASE-FILE [COORDINATOR-URL]
 
-It speaks the callbacks of the contract (prepare, commit, abort), keeps its promises in an SQLite file, and asks
-the coordinator about branches that it has prepared and heard nothing of. Standard library only.
+It implements the contract's callbacks (prepare, commit, abort), stores its branches in an SQLite file, and queries
+the coordinator about prepared branches that have received no decision. Standard library only.
 """
 import json, re, sqlite3, sys, threading, time, urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -36,7 +36,7 @@ def remember(key, state):
 
 
 def work(key, items):
-    """The business call: set items aside for this branch. Late work of an aborted branch is refused."""
+    """The business call: reserves items for this branch. Late work of an aborted branch is rejected."""
     if state_of(key)[0]:
         return False
     database.execute("INSERT INTO branch VALUES (?, ?, ?, 'working', ?)", (*key, items, time.time()))
@@ -44,14 +44,14 @@ def work(key, items):
 
 
 def go_on(transaction, call, items):
-    """A call with prepare=on-request: it goes on where an earlier call of the transaction stopped. Names the branch."""
+    """Handles a call with prepare=on-request, which continues the transaction's open branch. Returns the branch id."""
     twice = database.execute("SELECT branch FROM call WHERE id = ? AND call = ?", (transaction, call)).fetchone()
     if twice:
-        remember((transaction, twice[0]), "aborted")  # which of the two its caller heard of, nobody here knows
+        remember((transaction, twice[0]), "aborted")  # duplicate call: it is unknown which response the caller received
         return None
     began = database.execute("SELECT branch, state FROM branch WHERE id = ?", (transaction,)).fetchone()
     if began and began[1] != "working":
-        return None  # asked or aborted already: this call came too late
+        return None  # already voted or aborted: this call is too late
     branch = began[0] if began else call
     if not began:
         work((transaction, branch), 0)
@@ -63,13 +63,13 @@ def go_on(transaction, call, items):
 def prepare(key):
     state, items = state_of(key)
     if state in ("prepared", "committed"):
-        return "prepared"  # asked again: same answer
+        return "prepared"  # a repeated request gets the same vote
     promised = database.execute("SELECT coalesce(sum(items), 0) FROM branch WHERE state = 'prepared'").fetchone()[0]
     enough = database.execute("SELECT items FROM stock").fetchone()[0] >= promised + items
     if state == "working" and enough:
         remember(key, "prepared")
         return "prepared"
-    remember(key, "aborted")  # also where nothing was known: work that comes late finds it
+    remember(key, "aborted")  # also for an unknown branch, so that late work is rejected
     return "refused"
 
 
@@ -83,7 +83,7 @@ def commit(key):
 
 def abort(key):
     if state_of(key)[0] == "committed":
-        return "retry"  # cannot happen unless somebody broke the protocol; keep it visible at the coordinator
+        return "retry"  # only possible after a protocol violation; keep it visible at the coordinator
     remember(key, "aborted")
     return "done"
 
@@ -96,7 +96,7 @@ def atomically(step, *arguments):
         database.execute("BEGIN IMMEDIATE")
         try:
             result = step(*arguments)
-            database.execute("COMMIT")  # durable before anybody hears of it
+            database.execute("COMMIT")  # durable before the response is sent
             return result
         except BaseException:
             database.execute("ROLLBACK")
@@ -122,7 +122,7 @@ class Handler(BaseHTTPRequestHandler):
             self.answer(404, {})
 
     def reserve(self, header, items):
-        """A call of a participant's caller: the answer's header says what is to be listed in the commit."""
+        """Handles a call with a transaction header. The response header names the branch to list in the commit."""
         transaction, branch = re.match(r'\s*"([^"]+)".*;\s*branch="([^"]+)"', header).groups()
         if re.search(r';\s*prepare="?on-request', header):
             held = atomically(go_on, transaction, branch, items)
@@ -160,7 +160,7 @@ def call(method, path, body):
 
 
 def keep_in_touch():
-    """Renews the lease, and asks what became of branches that are in doubt: the other half of a sure ending."""
+    """Renews the lease, and queries the outcome of in-doubt branches, so that they end even without a callback."""
     while True:
         try:
             call("PUT", f"/v1/participants/{NAME}/instances/{PORT}", {"url": f"http://127.0.0.1:{PORT}"})

@@ -1,54 +1,54 @@
 ------------------------------ MODULE Concordat ------------------------------
-(* One global transaction, from its first call to its being forgotten, in a   *)
-(* replicated log whose leader is lost now and then. The words are those of   *)
-(* docs/glossary.md, the rules (R1 to R10) those of the design and of         *)
-(* docs/protocol.md, which also says which code does what an action does.     *)
+(* Models one global transaction, from its first call until it is forgotten,  *)
+(* in a replicated log that can lose its leader. Terms are defined in         *)
+(* docs/glossary.md and the rules R1 to R10 in docs/rules.md.                 *)
+(* docs/protocol.md maps each action to the code.                             *)
 (*                                                                            *)
 (* Messages are a set that only grows: a message may arrive late, in any      *)
-(* order, any number of times or never. A node that has applied less than the *)
-(* log holds needs no variable of its own: it is a node that proposes what is *)
-(* decided already (so proposing asks nothing about the decision), and it has *)
-(* nothing to send, since only what is applied is ever sent.                  *)
+(* order, any number of times or never. A node that lags behind the log needs *)
+(* no variable of its own. It appears as a node that proposes an already      *)
+(* decided transaction (so proposing has no precondition on the decision),    *)
+(* and it sends nothing, because only applied decisions are sent.             *)
 EXTENDS Naturals, Sequences, FiniteSets, TLC
 
 CONSTANTS
-  Branch,     \* the branches that there may be
-  MaxTerm,    \* leaders follow one another up to this term
+  Branch,     \* the possible branches
+  MaxTerm,    \* the highest leader term
   Begins,     \* whether transactions may be begun and branches enlisted
-  Ages,       \* whether identifiers grow too old, and decisions are forgotten
-  Rounds,     \* whether branches may be silent, to be asked in a voting round
-  Holds,      \* whether silent branches are held open by an instance, for later calls to go on in
+  Ages,       \* whether identifiers become too old, and decisions are forgotten
+  Rounds,     \* whether branches may be silent (without a vote) until a voting round
+  Holds,      \* whether an instance holds silent branches open for later calls
   Losses,     \* how many databases may lose a prepared transaction
   Operators,  \* whether an operator may resolve branches
   Pushes,     \* whether the dispatcher delivers
   Asks,       \* whether participants in doubt inquire
-  Lossy,      \* whether deliveries are lost for good (else they are only late)
-  Broken      \* the rule that is broken on purpose, "none" for the protocol
+  Lossy,      \* whether deliveries can be lost permanently (otherwise they are only late)
+  Broken      \* the deliberately broken rule; "none" for the real protocol
 
 VARIABLES
-  \* the log and the state that it makes
-  log,        \* the decisions applied; one at most, as the rules want it
-  forgotten,  \* the decision has left the state
+  \* the log and the state derived from it
+  log,        \* the applied decisions; the rules allow at most one
+  forgotten,  \* the decision has been removed from the state
   closed,     \* by branch: "open", "acknowledged", "hazard" or "resolved"
   old,        \* log time is past the lifetime of the identifier (the horizon)
   \* the participants
   db,         \* by branch: "nothing", "prepared", "committed" (its fence is visible), "tombstone"
   open,       \* branches with an open local transaction
   lost,       \* branches whose prepared transaction a database has lost
-  written,    \* by branch: the calls carried out in its local transaction, 0 to 2, if it is held open
-  gone,       \* branches that were named with an instance which is no more, or has ended them
+  written,    \* by branch: the number of calls executed in its held local transaction, 0 to 2
+  gone,       \* branches whose listed instance has died or has rolled them back
   msgs,
-  \* what counts only until the decision
-  term,       \* of the leader
+  \* relevant only until the decision
+  term,       \* the leader's term
   inFlight,   \* entries that are proposed and not yet applied
   begun,      \* the transaction was begun: it is active until it is decided
   late,       \* log time has passed the deadline
   enlisted,   \* by branch: "no", "silent" or "prepared"
   \* the initiator
-  called,     \* by branch: "no", "called" (no usable answer yet), "prepared", "silent"
+  called,     \* by branch: "no", "called" (no usable response yet), "prepared", "silent"
   client,     \* "working", "asking", "taken" (a node has its commit), "gave up"
   carries,    \* its commit carries the list of branches
-  told        \* by branch: the calls of which it knows that they were carried out in what is held
+  told        \* by branch: the number of calls that it knows were executed in the held branch
 
 stateVars == <<log, forgotten, closed, old>>
 activeVars == <<term, inFlight, begun, late, enlisted>>
@@ -96,11 +96,11 @@ Init ==
   /\ called = [b \in Branch |-> "no"] /\ client = "working" /\ carries = FALSE
 
 -----------------------------------------------------------------------------
-(* The initiator. What it learns and sends after the decision changes nothing *)
-(* any more, so it is left out; its late calls are not.                       *)
+(* The initiator. Messages that it receives or sends after the decision have  *)
+(* no effect and are omitted, but its late calls are modelled.                *)
 
-(* It gives out a branch identifier with a call. After a commit of "what is
-   enlisted" somebody else inside the transaction may still be at work. *)
+(* The initiator assigns a branch identifier to a call. After a commit without a
+   branch list, other work in the transaction may still make calls. *)
 Call(b) ==
   /\ called[b] = "no" /\ (Undecided => client = "working" \/ (client \in {"asking", "taken"} /\ ~carries))
   /\ called' = [called EXCEPT ![b] = "called"]
@@ -108,29 +108,30 @@ Call(b) ==
 
 Hears == Undecided /\ (client = "working" \/ ~carries)
 
-(* The response brings the vote. *)
+(* The response carries the vote. *)
 HearVote(b) ==
   /\ Hears /\ called[b] = "called" /\ Sent("prepared", b)
   /\ called' = [called EXCEPT ![b] = "prepared"]
   /\ UNCHANGED <<logVars, client, carries, told, participantVars, msgs>>
 
-(* The response comes without a vote: the local transaction stays open. *)
+(* The response has no vote: the local transaction stays open. *)
 HearSilence(b) ==
   /\ Rounds /\ Hears /\ called[b] = "called" /\ b \in open
   /\ called' = [called EXCEPT ![b] = "silent"]
   /\ told' = IF Holds THEN [told EXCEPT ![b] = 1] ELSE told
   /\ UNCHANGED <<logVars, client, carries, participantVars, msgs>>
 
-(* The response of a later call: what it did is in the same local transaction.
-   One that comes after the vote is refused, which is no step. *)
+(* The response to a later call, whose work is in the same local transaction. A
+   call that arrives after the vote is rejected, which is not a step. *)
 HearContinued(b) ==
   /\ Holds /\ Hears /\ called[b] = "silent" /\ told[b] = 1
   /\ written[b] >= 2 \/ (db[b] = "prepared" /\ Breaks("answers a call after the vote"))
   /\ told' = [told EXCEPT ![b] = 2]
   /\ UNCHANGED <<logVars, called, client, carries, participantVars, msgs>>
 
-(* The body of its commit is fixed from here on; it may be sent again to any
-   node. A call without a usable answer may have prepared: rollback-only. *)
+(* The initiator requests the commit. The body is now fixed and may be resent to
+   any node. A call without a usable response may have prepared work, so it makes
+   the transaction rollback-only. *)
 AskCommit ==
   /\ Undecided /\ client = "working" /\ Answered # {}
   /\ \/ carries' = TRUE /\ (Called = Answered \/ Breaks("commits in spite of a lost call"))
@@ -138,15 +139,15 @@ AskCommit ==
   /\ client' = "asking"
   /\ UNCHANGED <<logVars, called, told, participantVars, msgs>>
 
-(* Every node refused the commit for certain (503), so nobody has the list:
-   the initiator reports an abort, without a decision. *)
+(* Every node definitely rejected the commit (503), so no node has the list. The
+   initiator reports an abort without a decision. *)
 GiveUp ==
   /\ Undecided /\ (client = "asking" \/ (client = "taken" /\ Breaks("gives up what a node has taken")))
   /\ client' = "gave up"
   /\ UNCHANGED <<logVars, called, carries, told, participantVars, msgs>>
 
-(* What a client may be told at this moment. An answer may be lost, and the
-   client ask again at another node: no step, since nothing remembers it. *)
+(* The outcomes that a client may receive in this state. A lost response and a
+   retry at another node are not steps, because they change no state. *)
 Answers ==
   (IF log = <<>> THEN {} ELSE {Decision})
     \cup (IF client = "gave up" THEN {"abort"} ELSE {})
@@ -155,33 +156,33 @@ Answers ==
 -----------------------------------------------------------------------------
 (* The log: begin and enlist, proposals, application, time *)
 
-(* Only a commit is shown in flight, for only its content can be overtaken.
-   Everything else is judged when it is applied, so it is one step; an entry
-   that was lost is no step. *)
+(* Only a commit is modelled in flight, because only its content can become
+   outdated. Every other command is validated when it is applied, so it is one
+   step; a lost entry is not a step. *)
 
 Begin ==
   /\ Begins /\ ~begun /\ Undecided /\ ~old
   /\ begun' = TRUE
   /\ UNCHANGED <<stateVars, term, inFlight, late, enlisted, clientVars, participantVars, msgs>>
 
-(* Once decided, nobody joins any more. A vote once given stays. *)
+(* No branch can enlist after the decision. A vote is never withdrawn. *)
 Enlist(b) ==
   /\ begun /\ Undecided /\ called[b] # "no"
   /\ \/ enlisted[b] = "no" /\ enlisted' = [enlisted EXCEPT ![b] = "silent"]
      \/ enlisted[b] # "prepared" /\ called[b] = "prepared" /\ enlisted' = [enlisted EXCEPT ![b] = "prepared"]
   /\ UNCHANGED <<stateVars, term, inFlight, begun, late, clientVars, participantVars, msgs>>
 
-(* The voting round: the node that took the commit asks the silent branches.
-   Nothing of it is in the log; whoever asks again starts a new one. *)
+(* The voting round: the node that received the commit requests the votes of the
+   silent branches. The round is not logged; a retry starts a new one. *)
 AskVote(b) ==
   /\ Rounds /\ Undecided /\ client \in {"asking", "taken"}
   /\ (b \in Named /\ called[b] = "silent") \/ enlisted[b] = "silent"
   /\ client' = "taken" /\ Send("prepare", b)
   /\ UNCHANGED <<logVars, called, carries, told, participantVars>>
 
-(* A node proposes what the client named, with all votes that it knows of. It
-   may have applied less than the log holds, so it does not look at what is
-   enlisted, nor at whether something is decided. *)
+(* A node proposes the client's branch list with all votes that it knows. It may
+   lag behind the log, so it checks neither the enlisted branches nor whether a
+   decision exists. *)
 ProposeCommit ==
   LET asked == {b \in Branch : Sent("prepare", b) /\ Sent("prepared", b)}
       carried == {b \in Named : called[b] = "prepared"}
@@ -194,14 +195,15 @@ ProposeCommit ==
 
 Decide(decision, list) == log' = Append(log, [decision |-> decision, list |-> list])
 
-(* R2: the first decision wins; what is forgotten is not decided anew. *)
+(* R2: the first decision wins; a forgotten transaction is not decided again. *)
 MayDecide ==
   \/ Undecided /\ (begun \/ ~old)
   \/ Breaks("lets the last decision win") /\ Len(log) = 1 /\ ~forgotten
   \/ Breaks("decides a forgotten identifier anew") /\ Len(log) = 1 /\ forgotten
 
-(* R3: every branch known to the state has a vote; else the commit is rejected
-   and the voting round starts again. R5: too late, it becomes an abort. *)
+(* R3: every branch known to the state must have a vote; otherwise the commit is
+   rejected and the voting round restarts. R5: after the deadline, the commit
+   becomes an abort. *)
 Apply ==
   \E entry \in inFlight :
     LET voted == entry.votes \cup {b \in Branch : enlisted[b] = "prepared"}
@@ -215,15 +217,15 @@ Apply ==
        ELSE log' = log
     /\ UNCHANGED <<forgotten, closed, old, term, begun, late, enlisted, clientVars, participantVars, msgs>>
 
-(* The client aborts, or a voting round has failed. Every identifier that was
-   given out is named. *)
+(* The client aborts, or a voting round has failed. The abort lists every branch
+   identifier that was assigned. *)
 Abort ==
   /\ Called # {} /\ MayDecide
   /\ Decide("abort", Called)
   /\ UNCHANGED <<forgotten, closed, old, activeVars, clientVars, participantVars, msgs>>
 
-(* The leader is lost. What was in flight has been applied before, or never
-   will be: the next leader's first entry fences it. *)
+(* The leader is lost. An entry in flight has either been applied already or
+   never will be, because the next leader's first entry fences it. *)
 LoseLeader ==
   /\ term < MaxTerm /\ term' = term + 1
   /\ inFlight' = IF Breaks("lets a deposed leader write") THEN inFlight ELSE {}
@@ -237,14 +239,15 @@ PassLifetime ==
   /\ Ages /\ ~old /\ old' = TRUE
   /\ UNCHANGED <<log, forgotten, closed, activeVars, clientVars, participantVars, msgs>>
 
-(* R4, R5: whether the deadline has passed is judged when the entry is applied. *)
+(* R4, R5: the deadline is checked when the entry is applied. *)
 Expire ==
   /\ begun /\ late /\ Undecided /\ ~Breaks("loses a deadline")
   /\ Decide("abort", Enlisted)
   /\ UNCHANGED <<forgotten, closed, old, activeVars, clientVars, participantVars, msgs>>
 
-(* R7: a commit only when all have acknowledged it, never what an operator
-   ended; an abort may go, for whoever asks later is told to abort. *)
+(* R7: a commit is forgotten only after all branches have acknowledged it, and a
+   transaction that an operator resolved never is. An abort may be forgotten,
+   because a later inquiry returns abort anyway. *)
 Forget ==
   /\ Remembered /\ old
   /\ \/ Decision = "abort"
@@ -257,7 +260,7 @@ Forget ==
 -----------------------------------------------------------------------------
 (* Delivery, acknowledgement, operators *)
 
-(* R1: nothing is sent that is not applied. *)
+(* R1: only applied decisions are sent. *)
 Deliver(b) ==
   /\ Pushes
   /\ \/ Remembered /\ b \in List /\ closed[b] = "open" /\ Send(Decision, b)
@@ -277,7 +280,7 @@ Acknowledge(b) ==
   /\ Sent("done", b) \/ (Sent(Decision, b) /\ Breaks("takes what was sent for done"))
   /\ Close(b, "acknowledged")
 
-(* The transaction stays open until an operator ends the branch. *)
+(* The transaction stays open until an operator resolves the branch. *)
 ReportHazard(b) ==
   /\ Remembered /\ Decision = "commit" /\ b \in List /\ closed[b] = "open" /\ Sent("hazard", b)
   /\ Close(b, IF Breaks("takes a hazard for an acknowledgement") THEN "acknowledged" ELSE "hazard")
@@ -289,15 +292,15 @@ Resolve(b) ==
 -----------------------------------------------------------------------------
 (* The participants *)
 
-(* A call arrives, perhaps again, perhaps long after everything has ended. *)
+(* A call arrives, possibly duplicated or long after the transaction ended. *)
 Execute(b) ==
   /\ called[b] # "no" /\ b \notin open /\ db[b] = "nothing"
   /\ open' = open \cup {b}
   /\ written' = IF Holds THEN [written EXCEPT ![b] = 1] ELSE written
   /\ UNCHANGED <<logVars, clientVars, db, lost, gone, msgs>>
 
-(* A later call goes on in the local transaction that is held open: once, and
-   only until the vote. *)
+(* A later call continues in the held local transaction: once, and only before
+   the vote. *)
 Continue(b) ==
   /\ Holds /\ b \in open /\ called[b] = "silent"
   /\ written[b] < 2 \/ (written[b] = 2 /\ Breaks("carries out a call again"))
@@ -306,30 +309,32 @@ Continue(b) ==
 
 Ended(b) == IF Holds /\ told[b] > 0 THEN gone \cup {b} ELSE gone
 
-(* The instance that holds it open dies, and its database rolls back. Whoever
-   comes up at its address may be given the first call again, and opens the
-   branch anew; but is not the one that is asked. *)
+(* The instance that holds the branch open dies, and its database rolls back. A
+   new process at the same URL may receive the first call again and reopen the
+   branch, but it is not the instance whose vote is requested. *)
 Vanish(b) ==
   /\ Holds /\ b \in open
   /\ open' = open \ {b} /\ written' = [written EXCEPT ![b] = 0] /\ gone' = Ended(b)
   /\ UNCHANGED <<logVars, clientVars, db, lost, msgs>>
 
-(* The connection is lost between two calls: what was held is no more. *)
+(* The connection is lost between two calls, and the held work with it. *)
 Disconnect(b) ==
   /\ Holds /\ b \in open /\ Breaks("goes on over a new connection")
   /\ written' = [written EXCEPT ![b] = 0]
   /\ UNCHANGED <<logVars, clientVars, open, db, lost, gone, msgs>>
 
-(* Nobody asked in time: the deadline of what is held. The instance remembers
-   that it has ended it, and does not open it again for a call that comes again. *)
+(* The held branch reaches its deadline before its vote is requested. The
+   instance remembers the rollback and does not reopen the branch for a duplicate
+   call. *)
 EndHeld(b) ==
   /\ Holds /\ b \in open /\ ~Breaks("holds a branch for ever")
   /\ open' = open \ {b} /\ written' = [written EXCEPT ![b] = 0]
   /\ gone' = IF Breaks("opens again what it has ended") THEN gone ELSE Ended(b)
   /\ UNCHANGED <<logVars, clientVars, db, lost, msgs>>
 
-(* Unsolicited as the local transaction ends (early prepare), or because the
-   coordinator asks. The fence row is unique: a tombstone makes it fail. *)
+(* The branch prepares when its local transaction ends (early prepare), or on the
+   coordinator's request. The fence row is unique, so a tombstone makes the
+   prepare fail. *)
 Prepare(b) ==
   /\ b \in open
   /\ Holds => Sent("prepare", b) /\ (b \notin gone \/ Breaks("prepares what another life held"))
@@ -337,8 +342,8 @@ Prepare(b) ==
   /\ open' = open \ {b} /\ db' = [db EXCEPT ![b] = "prepared"] /\ Send("prepared", b)
   /\ UNCHANGED <<logVars, clientVars, lost, written, gone>>
 
-(* The local transaction is rolled back: by the work, by its database before
-   PREPARE, by the fence. The response, if any, is no vote. *)
+(* The application, the database (before PREPARE) or the fence rolls back the
+   local transaction. The response, if any, carries no vote. *)
 RollBack(b) ==
   /\ b \in open
   /\ open' = open \ {b}
@@ -346,14 +351,15 @@ RollBack(b) ==
   /\ written' = [written EXCEPT ![b] = 0] /\ gone' = Ended(b)
   /\ UNCHANGED <<logVars, clientVars, db, lost>>
 
-(* Asked, and not prepared: it never will be. *)
+(* A branch that is not prepared when its vote is requested refuses, and can
+   never prepare afterwards. *)
 Refuse(b) ==
   /\ Sent("prepare", b) /\ db[b] \in {"nothing", "tombstone"}
   /\ db' = [db EXCEPT ![b] = IF Breaks("refuses without a tombstone") THEN @ ELSE "tombstone"]
   /\ Send("refused", b)
   /\ UNCHANGED <<logVars, clientVars, open, lost, written, gone>>
 
-(* R6: "not found" is no proof; the fence row is. *)
+(* R6: "not found" does not prove a commit; the fence row does. *)
 CarryOutCommit(b) ==
   /\ Sent("commit", b)
   /\ \/ db[b] = "prepared" /\ db' = [db EXCEPT ![b] = "committed"] /\ Send("done", b)
@@ -368,9 +374,10 @@ CarryOutAbort(b) ==
   /\ Send("done", b)
   /\ UNCHANGED <<logVars, clientVars, open, lost, written, gone>>
 
-(* A branch in doubt asks. What is decided is told; a branch outside a
-   commit's list can never join any more, and an identifier that is too old
-   can never be committed any more: abort. An active one is pending: no step. *)
+(* A branch in doubt inquires, and receives the decision if there is one. It
+   receives abort if it is outside a commit's list, because it can no longer
+   enlist, or if the identifier is too old to be committed. An active transaction
+   is pending, which is not a step. *)
 Inquire(b) ==
   /\ Asks /\ db[b] = "prepared"
   /\ \/ Remembered /\ b \in List /\ Send(Decision, b)
@@ -381,19 +388,21 @@ Inquire(b) ==
      \/ Undecided /\ ~begun /\ Breaks("presumes abort without an entry") /\ Send("abort", b)
   /\ UNCHANGED <<logVars, clientVars, participantVars>>
 
-(* Expired by its own clock, and unknown: first an entry, then the answer. *)
+(* The branch has expired by its own clock and the transaction is unknown: the
+   abort is logged before the response is sent. *)
 InquireExpired(b) ==
   /\ Asks /\ db[b] = "prepared" /\ Undecided /\ ~begun /\ ~old
   /\ Decide("abort", {}) /\ Send("abort", b)
   /\ UNCHANGED <<forgotten, closed, old, activeVars, clientVars, participantVars>>
 
-(* A standby is promoted that never got it, or somebody rolls it back by hand. *)
+(* A database standby without the prepared transaction is promoted, or an
+   administrator rolls it back manually. *)
 LosePrepared(b) ==
   /\ db[b] = "prepared" /\ Cardinality(lost) < Losses
   /\ db' = [db EXCEPT ![b] = "nothing"] /\ lost' = lost \cup {b}
   /\ UNCHANGED <<logVars, clientVars, open, written, gone, msgs>>
 
-(* R8 forbids it. *)
+(* A unilateral rollback, which R8 forbids. *)
 RollBackAlone(b) ==
   /\ Breaks("rolls back a prepared branch alone") /\ db[b] = "prepared"
   /\ db' = [db EXCEPT ![b] = "nothing"]
@@ -412,7 +421,7 @@ Next ==
        \/ CarryOutCommit(b) \/ CarryOutAbort(b) \/ Inquire(b) \/ InquireExpired(b)
        \/ LosePrepared(b) \/ RollBackAlone(b)
 
-(* What is tried again is tried for ever; what is sent for ever arrives. *)
+(* Retries continue forever, and a message that is resent forever arrives. *)
 Fairness ==
   /\ WF_vars(PassDeadline) /\ WF_vars(Expire)
   /\ \A b \in Branch :
@@ -425,18 +434,18 @@ FairSpec == Spec /\ Fairness
 
 Symmetry == Permutations(Branch)
 
-(* Once there is a decision, no action and no invariant looks at the rest: it
-   need not be told apart. What is said of the moment of the decision is said
-   of steps, which are checked whether or not they lead to a new state. *)
+(* After a decision, no action or invariant reads the other variables, so the
+   view ignores them. Properties of the moment of the decision are action
+   properties, which TLC checks even if a step leads to no new state. *)
 View ==
   IF Undecided THEN <<vars>>
   ELSE <<stateVars, Called, told, participantVars, {m \in msgs : m.type # "prepared"}>>
 
 -----------------------------------------------------------------------------
-(* Safety. What a database has lost is no longer the protocol's to keep, but
-   is its to report: see CommitProven. *)
+(* Safety. The protocol cannot preserve a branch that a database has lost, but it
+   must report the loss: see CommitProven. *)
 
-(* S1: no branch of the transaction is committed and another one aborted. *)
+(* S1: it never happens that one branch commits and another aborts. *)
 Atomicity ==
   \A p, q \in Branch :
     db[p] = "committed" /\ db[q] = "tombstone" => q \in lost \/ (Decision = "commit" /\ q \notin List)
@@ -446,29 +455,30 @@ OneDecision == \A i, j \in 1..Len(log) : log[i].decision = log[j].decision
 
 Deciding(decision) == Len(log') > Len(log) /\ Decision' = decision
 
-(* S3, S4: who is in a commit had prepared. *)
+(* S3, S4: every branch in a commit was prepared. *)
 Unanimity ==
   Decision = "commit" => \A b \in List : db[b] \in {"prepared", "committed"} \/ b \in lost
 
-(* S24: what a call of a held branch was answered is in what is committed... *)
+(* S24: a commit includes the work of every successful call in a held
+   branch... *)
 ConversationWhole == Decision = "commit" => \A b \in List : b \in lost \/ written[b] >= told[b]
 
-(* ... and is in it once. *)
+(* ... and includes it only once. *)
 EachCallOnce == \A b \in Branch : written[b] <= 2
 
-(* S3: and everybody who had enlisted is in it. *)
+(* S3: a commit includes every enlisted branch. *)
 FrozenList == [][Deciding("commit") => Enlisted \subseteq List']_vars
 
-(* S3: a list that the initiator carries leaves out nobody that it called. *)
+(* S3: the initiator's branch list includes every branch that it called. *)
 NothingLeftOut == [][Deciding("commit") /\ carries => Called \subseteq List']_vars
 
-(* S5, S15, S23: what a client may have been told is so, and stays so. *)
+(* S5, S15, S23: an outcome that a client may have received is true and final. *)
 AnswersStand == [][Cardinality(Answers') <= 1 /\ Answers \subseteq Answers']_vars
 
 (* S13, R1 *)
 OnlyAppliedIsDelivered == \A b \in Branch : Sent("commit", b) => Decision = "commit" /\ b \in List
 
-(* S9: nobody is told to abort what could still commit. *)
+(* S9: no abort is sent to a branch that could still commit. *)
 NoAbortOfWhatCouldCommit ==
   \A b \in Branch : Sent("abort", b) =>
     \/ Decision = "abort"
@@ -479,7 +489,7 @@ NoAbortOfWhatCouldCommit ==
 CommitProven ==
   Decision = "commit" => \A b \in List : closed[b] = "acknowledged" => db[b] = "committed"
 
-(* S7, S11: after an acknowledged abort late work leaves nothing. *)
+(* S7, S11: after an acknowledged abort, late work has no effect. *)
 AbortLeavesNothing ==
   Decision = "abort" => \A b \in List : closed[b] = "acknowledged" => db[b] \notin {"prepared", "committed"}
 
@@ -498,7 +508,7 @@ NoUnilateralExit ==
        \/ db'[b] = "tombstone" /\ Sent("abort", b)
        \/ b \in lost' \ lost]_vars
 
-(* S13: what a deposed leader left is not applied in a later term. *)
+(* S13: a deposed leader's entry is not applied in a later term. *)
 StaleLeaderFenced == [][Deciding("commit") => \E p \in inFlight : p.term = term]_vars
 
 (* R5 *)
@@ -516,7 +526,7 @@ EveryBegunTransactionIsDecided == begun ~> ~Undecided
 (* L12 *)
 EveryHeldBranchEnds == \A b \in Branch : b \in open ~> b \notin open
 
-(* The dispatcher alone brings a commit to all who are in it. *)
+(* The dispatcher alone delivers a commit to all its branches. *)
 EveryCommitArrives ==
   \A b \in Branch : (Decision = "commit" /\ b \in List) ~> db[b] # "prepared"
 =============================================================================

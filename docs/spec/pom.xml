@@ -10,8 +10,8 @@
   </parent>
   <artifactId>concordat-model</artifactId>
   <name>Concordat :: model</name>
-  <!-- Needs no other module, so that it computes while others are built. -->
-  <description>Goes through every state of the protocol's model that lies beside it, and holds it and the code together</description>
+  <!-- Depends on no other module, so that the model checker runs while the others are built. -->
+  <description>Model-checks the protocol's TLA+ specification and keeps it consistent with the code</description>
   <properties>
     <maven.install.skip>true</maven.install.skip>
   </properties>
@@ -35,7 +35,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <!-- There are no classes but those of tests, and their directory is missing. -->
+            <!-- The module has only test classes, so the directory of main classes does not exist. -->
             <arg>-Xlint:-path</arg>
           </compilerArgs>
         </configuration>

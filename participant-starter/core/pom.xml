@@ -37,7 +37,7 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
 
-    <!-- Used where the application has them. -->
+    <!-- Optional integrations, used if the application has them on its class path. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-webmvc</artifactId>
@@ -109,13 +109,13 @@
       <version>${resilience4j.version}</version>
       <optional>true</optional>
     </dependency>
-    <!-- Every participant has it; an application that only begins transactions need not. -->
+    <!-- Every participant has the driver; an application that only initiates transactions does not need it. -->
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Annotations in the driver's classes, which the compiler misses otherwise. -->
+    <!-- The compiler needs the annotations that the driver's classes refer to. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
       <artifactId>checker-qual</artifactId>
@@ -125,15 +125,15 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- One site for what applications use: this and the protocol's types, which it names everywhere. Links between the
-           modules' own sites would lead to addresses where nothing is. -->
+      <!-- One Javadoc site for the application API: this module and the protocol types that it refers to throughout.
+           Links between separate module sites would be broken. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
           <sourcepath>${project.basedir}/src/main/java;${project.basedir}/../../protocol/src/main/java</sourcepath>
           <detectOfflineLinks>false</detectOfflineLinks>
-          <!-- The public API. Other types are public only for the sake of other packages. -->
+          <!-- The public API. Other types are public only so that other packages can use them. -->
           <sourceFileIncludes>
             <include>dev/concordat/protocol/*.java</include>
             <include>dev/concordat/participant/*.java</include>

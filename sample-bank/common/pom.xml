@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-sample-common</artifactId>
   <name>Concordat :: sample-bank :: common</name>
-  <description>What both kinds of service share: money and problem details</description>
+  <description>Types that the bank and transfer services share: money and problem details</description>
   <dependencies>
     <dependency>
       <groupId>org.springframework.boot</groupId>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-sample-demo</artifactId>
   <name>Concordat :: sample-bank :: demo</name>
-  <description>The story that the demo tells, and the end-to-end tests of the sample</description>
+  <description>The demo scenario and the end-to-end tests of the sample</description>
 
   <properties>
     <demo.exit>false</demo.exit>
@@ -92,12 +92,13 @@
                 </goals>
                 <configuration>
                   <executable>java</executable>
-                  <!-- The terminal itself, for the progress line. -->
+                  <!-- The progress line needs direct access to the terminal. -->
                   <inheritIo>true</inheritIo>
                   <arguments>
                     <argument>-XX:+UseSerialGC</argument>
                     <argument>-Xmx256m</argument>
-                    <!-- Processes from unpacked jars (UnpackedJar): what was killed is back in half the time. -->
+                    <!-- Starts processes from unpacked jars (UnpackedJar), so a killed process restarts in half the
+                         time. -->
                     <argument>-Dquick.start=true</argument>
                     <argument>-Ddemo.repository=${maven.multiModuleProjectDirectory}</argument>
                     <argument>-Ddemo.logs=${project.build.directory}/demo-logs</argument>

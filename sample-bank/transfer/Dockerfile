@@ -3,12 +3,12 @@ FROM eclipse-temurin:25-jre
 RUN useradd --system --uid 10001 --create-home concordat && mkdir /opt/transfer && chown concordat /opt/transfer
 USER concordat
 WORKDIR /opt/transfer
-# It starts once while the image is built, without a database, and Java keeps what it learnt: afterwards it starts in half the time.
+# A training run during the image build, without a database, creates an AOT cache that halves the startup time.
 RUN --mount=type=bind,source=target/concordat-sample-transfer.jar,target=/tmp/transfer.jar \
     java -Djarmode=tools -jar /tmp/transfer.jar extract --destination . \
  && java -XX:AOTCacheOutput=transfer.aot -Xlog:aot=off -Dspring.context.exit=onRefresh -jar transfer.jar \
          --spring.flyway.enabled=false --spring.data.jdbc.dialect=postgresql --logging.level.root=off \
          --spring.datasource.url=jdbc:postgresql://127.0.0.1:1/none
 EXPOSE 8710
-# The heap follows the container's memory limit, and stays below the 32 GB above which the cache would not fit.
+# The heap follows the container's memory limit, and stays below 32 GB, above which the AOT cache would be unusable.
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:+UseCompressedOops", "-XX:AOTCache=transfer.aot", "-Xlog:aot=off", "-jar", "transfer.jar"]

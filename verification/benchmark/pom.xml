@@ -9,12 +9,12 @@
   </parent>
   <artifactId>concordat-verification-benchmark</artifactId>
   <name>Concordat :: verification :: benchmark</name>
-  <description>What atomicity costs, beside doing without it and beside transaction managers inside of one process</description>
+  <description>Measures the cost of atomicity, compared with no atomicity and with in-process transaction managers</description>
 
   <properties>
     <!-- Defaults for a short run; docs/performance.md has the command behind the published figures. -->
     <jmh.version>1.37</jmh.version>
-    <!-- Of JMH: which steps, and how. -->
+    <!-- JMH arguments: the benchmarks to run, and their options. -->
     <steps>Steps -f 1 -wi 3 -i 5 -w 2 -r 2 -prof gc</steps>
     <atomikos.version>6.0.0</atomikos.version>
     <cost.callers>1,16</cost.callers>
@@ -59,7 +59,7 @@
       <artifactId>postgresql</artifactId>
     </dependency>
 
-    <!-- Run as a jar of its own: here only so that the build makes it first. -->
+    <!-- Runs as a separate jar; declared only so that Maven builds it first. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
@@ -67,7 +67,7 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
 
-    <!-- Single steps, by JMH. -->
+    <!-- For the JMH microbenchmarks of single steps. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
@@ -89,7 +89,7 @@
       <version>${jmh.version}</version>
     </dependency>
 
-    <!-- The peers, each with the pool that it comes with or recommends. -->
+    <!-- The transaction managers to compare with, each with the connection pool that it includes or recommends. -->
     <dependency>
       <groupId>org.jboss.narayana.jta</groupId>
       <artifactId>narayana-jta</artifactId>
@@ -185,7 +185,7 @@
                   <executable>java</executable>
                   <inheritIo>true</inheritIo>
                   <arguments>
-                    <!-- What is killed comes back as in the demo. -->
+                    <!-- Killed processes restart as in the demo. -->
                     <argument>-Dquick.start=true</argument>
                     <argument>-Dcost.repository=${maven.multiModuleProjectDirectory}</argument>
                     <argument>-Dcost.target=${project.build.directory}/cost</argument>

@@ -9,14 +9,14 @@
   </parent>
   <artifactId>concordat-verification-bookshop</artifactId>
   <name>Concordat :: verification :: bookshop</name>
-  <description>An application as anybody writes it, and the atomicity probe made of its parts</description>
+  <description>A typical application, and the atomicity probe that is built from its parts</description>
 
   <properties>
-    <!-- The probe: one plan, how many, and from which seed on. -->
+    <!-- The probe: the seed of a single plan, or the number of plans and the first seed. -->
     <probe.seed></probe.seed>
     <probe.runs>200</probe.runs>
     <probe.first>1</probe.first>
-    <!-- The probe with killed processes: one plan of how many kills, and how many there are. -->
+    <!-- The probe with killed processes: one in probe.kills plans kills a process, out of probe.kills.runs plans. -->
     <probe.kills>4</probe.kills>
     <probe.kills.runs>24</probe.kills.runs>
   </properties>
@@ -70,14 +70,14 @@
       <artifactId>netty-pkitesting</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Starts coordinators, and knows who leads them. -->
+    <!-- Starts coordinators and finds their leader. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-verification-stack</artifactId>
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
-    <!-- Run as a jar of its own: here only so that the build makes it first. -->
+    <!-- Runs as a separate jar; declared only so that Maven builds it first. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
@@ -123,7 +123,7 @@
   </build>
 
   <profiles>
-    <!-- mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: the probe alone, for thousands of plans. -->
+    <!-- mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: only the probe, with thousands of plans. -->
     <profile>
       <id>soak</id>
       <properties>

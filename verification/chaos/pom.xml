@@ -9,10 +9,10 @@
   </parent>
   <artifactId>concordat-verification-chaos</artifactId>
   <name>Concordat :: verification :: chaos</name>
-  <description>The sample on hosts of its own, with faults in networks, processes, clocks and disks, and the judge</description>
+  <description>Runs the sample on separate hosts, injects network, process, clock and disk faults, and verifies the result</description>
 
   <properties>
-    <!-- Empty: drawn anew, and printed. -->
+    <!-- If empty, a random seed is generated and printed. -->
     <chaos.seed></chaos.seed>
     <chaos.minutes>3</chaos.minutes>
     <chaos.faults></chaos.faults>
@@ -37,13 +37,13 @@
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-protocol</artifactId>
     </dependency>
-    <!-- Its client alone: the benchmark waits as services do. -->
+    <!-- Only for its coordinator client, so that the benchmark waits in the same way as services. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-spring-boot-starter</artifactId>
     </dependency>
 
-    <!-- Run as jars of their own, never on our class path: here only so that the build makes them first. -->
+    <!-- These run as separate jars and are never on the class path; declared only so that Maven builds them first. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
@@ -75,7 +75,7 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- Puts the crash points into the processes of the crash matrix. -->
+    <!-- Injects the crash points into the processes of the crash matrix. -->
     <dependency>
       <groupId>org.jboss.byteman</groupId>
       <artifactId>byteman</artifactId>

@@ -9,13 +9,14 @@
   </parent>
   <artifactId>concordat-verification-stack</artifactId>
   <name>Concordat :: verification :: stack</name>
-  <description>The whole sample as real processes, its load and its books: for the demo, tests and campaigns</description>
+  <description>Runs the whole sample as real processes, with a load generator and ledger checks, for the demo, tests and chaos runs</description>
 
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-verification-support</artifactId>
-      <!-- Its JDBC driver is loaded with all others and wants a logger; only PostgreSQL as a process is used here. -->
+      <!-- Its JDBC driver is loaded with all others and requires a logger; this module only runs PostgreSQL as a
+           process. -->
       <exclusions>
         <exclusion>
           <groupId>org.testcontainers</groupId>
@@ -28,7 +29,7 @@
       <artifactId>jackson-databind</artifactId>
     </dependency>
 
-    <!-- Run as jars of their own, never on our class path: here only so that the build makes them first. -->
+    <!-- These run as separate jars and are never on the class path; declared only so that Maven builds them first. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>

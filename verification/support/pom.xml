@@ -9,10 +9,11 @@
   </parent>
   <artifactId>concordat-verification-support</artifactId>
   <name>Concordat :: verification :: support</name>
-  <description>Real processes for tests and the demo: PostgreSQL and Java services, ended with whoever started them</description>
+  <description>Runs PostgreSQL and Java services for tests and the demo, as processes that end with their parent</description>
 
   <properties>
-    <!-- As the starter, whose tests use it: Maven's own JVM, which may be of 17, looks through these before it divides them. -->
+    <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to
+         distribute them among forks. -->
     <java.version>17</java.version>
   </properties>
 
@@ -35,7 +36,7 @@
       <groupId>org.testcontainers</groupId>
       <artifactId>testcontainers-postgresql</artifactId>
     </dependency>
-    <!-- For tests with TLS, which name it themselves: nobody else needs a cryptographic library. -->
+    <!-- Optional: tests with TLS declare it themselves, and other modules need no cryptographic library. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-pkitesting</artifactId>

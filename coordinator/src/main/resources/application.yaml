@@ -8,11 +8,11 @@ server:
     # Participants and initiators keep their connections; the default closes them after 100 requests.
     max-keep-alive-requests: -1
     keep-alive-timeout: 60s
-    # Whoever stops in the middle of a request keeps its memory for so long.
+    # A client that stalls in the middle of a request holds that request's memory for this long.
     connection-timeout: 10s
-    # What a request needs while it is worked on takes 100 KB, which is kept for so many.
+    # Each request processor takes 100 KB; this many are cached for reuse.
     processor-cache: 100
-    # Read the rest of a refused body, so that its sender gets to see the answer.
+    # Read the rest of a rejected body, so that the client receives the response.
     max-swallow-size: 16MB
   error:
     include-stacktrace: never
@@ -30,7 +30,7 @@ spring:
   threads:
     virtual:
       enabled: true
-  # Nothing here has an aspect to look for.
+  # The coordinator has no aspects, so there is no need to scan for them.
   aop:
     auto: false
   lifecycle:
@@ -75,7 +75,7 @@ logging:
   level:
     root: warn
     dev.concordat: info
-    # Two warnings that the API is described, which is meant.
+    # Logs two warnings that the API documentation is enabled, which is intended.
     org.springdoc: error
     # These would print a start failure a second time, and not as one paragraph.
     org.springframework.boot.diagnostics.LoggingFailureAnalysisReporter: "off"
@@ -84,9 +84,10 @@ logging:
     org.springframework.boot.SpringApplication: "off"
     org.springframework.boot.tomcat.servlet: "off"
     org.apache.ratis.util.LifeCycle: "off"
-    # Warns that client certificates may be asked for at the start of a connection only, which is when they are.
+    # Warns that client certificates can be requested only in the initial handshake, which is when the node requests
+    # them.
     org.apache.tomcat.util.net.SSLUtilBase: error
-    # Says every five seconds that a node is down; the cluster view and its metrics say it too.
+    # Logs every five seconds that a node is down, which the cluster view and its metrics also show.
     org.apache.ratis.grpc.server.GrpcLogAppender: error
     # Warns at each reconnection to a node that is unreachable.
     org.apache.ratis.grpc.GrpcUtil: error

@@ -1,4 +1,4 @@
-/** What an operator can do to a transaction: ask again, always; record what became of a branch, where that is safe. */
+/** Operator actions on a transaction: retrying, which is always possible, and resolving a branch where that is safe. */
 
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
@@ -10,7 +10,10 @@ const RETRIES_AT_ONCE = 8
 const ANSWER_CHECKS = 8
 const ANSWER_PAUSE = 500
 
-/** What a participant that was asked again has said: null if it has ended, else what keeps it. */
+/**
+ * Retries a transaction and polls for the result. Returns null if it completed, otherwise the reason why it is still
+ * open.
+ */
 async function answer(id) {
   const asked = await api.retry(id)
   const before = new Map(asked.branches.map(branch => [branch.branch, branch.attempts]))
@@ -28,7 +31,7 @@ async function answer(id) {
   return 'There is no response yet.'
 }
 
-/** Has the participants of these transactions asked at once, and tells what came of it. */
+/** Retries these transactions immediately and reports the result. */
 export async function retry(ids) {
   const left = [...new Set(ids)]
   const all = left.length
@@ -55,11 +58,14 @@ export const retryButton = (ids, text = 'Retry now', kind = '') => forOperators(
   <button class=${kind} title="Always safe: a participant that has already executed the decision only acknowledges it."
     @click=${event => busy(event.currentTarget, () => retry(ids))}>${text}</button>`)
 
-/** Opens the dialog about a branch. @param done called once something was recorded */
+/**
+ * A button that opens the dialog for resolving a branch.
+ * @param done called after an outcome was recorded
+ */
 export const resolveButton = (transaction, branch, text, done = () => {}) => forOperators(html`
   <button @click=${async () => (await resolve(transaction, branch)) && done()}>${text}</button>`)
 
-/** Nobody can press it twice, and the focus stays. */
+/** Ignores further clicks while the work runs, without removing the focus from the button. */
 async function busy(button, work) {
   if (button.getAttribute('aria-busy') === 'true') {
     return
@@ -77,7 +83,7 @@ const FOUND = {
   aborted: 'The change is not there',
 }
 
-/** What it means to record this, given what was decided. */
+/** Describes the consequence of recording this outcome, given the decision. */
 export function consequence(branch, decision, outcome) {
   const agrees = (decision === 'commit') === (outcome === 'committed')
   const record = `This records that branch ${branch.branch} at ${branch.participant} is ${outcome}. ${branch.participant} is not notified, and nothing changes in its database.`
@@ -87,8 +93,8 @@ export function consequence(branch, decision, outcome) {
 }
 
 /**
- * Asks what was found at the participant and why the branch is given up; then once more; then records it.
- * @returns whether it was recorded
+ * Prompts for the outcome found at the participant and for a reason, requests confirmation, and resolves the branch.
+ * @returns whether the outcome was recorded
  */
 async function resolve(transaction, branch) {
   const given = { outcome: null, reason: '', asked: false, sending: false, problem: null }
@@ -125,7 +131,7 @@ async function resolve(transaction, branch) {
   })
 }
 
-/** What to type into a database whose service uses the starter. */
+/** The SQL that shows a branch's outcome in the database of a service that uses the starter. */
 const evidence = (transaction, branch) => html`
   <details>
     <summary>How to check, in PostgreSQL</summary>

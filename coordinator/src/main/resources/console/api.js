@@ -1,4 +1,4 @@
-/** Calls to this node's public API, as from any client. The token never becomes a cookie, so no other site can use it. */
+/** Client for this node's public API. The token is never stored in a cookie, so other sites cannot use it. */
 
 const KEY = 'concordat.token'
 
@@ -6,9 +6,9 @@ export const token = () => sessionStorage.getItem(KEY)
 export const forgetToken = () => sessionStorage.removeItem(KEY)
 export const keepToken = value => sessionStorage.setItem(KEY, value)
 
-/** What a call was refused with (RFC 9457), or that nobody answered. */
+/** An error response (RFC 9457), or the absence of a response. */
 export class Problem extends Error {
-  /** @param page where this node explains it, if it does */
+  /** @param page this node's page that explains the problem, if there is one */
   constructor(status, slug, title, detail, page) {
     super(detail || title)
     Object.assign(this, { status, slug, title, page })
@@ -42,7 +42,7 @@ async function call(method, path, body) {
   return response
 }
 
-/** A path with the parameters that have a value. */
+/** Appends the non-empty parameters to a path. */
 export function query(path, parameters) {
   const given = Object.entries(parameters).filter(([, value]) => value !== undefined && value !== null && value !== '')
   return given.length ? `${path}?${new URLSearchParams(given)}` : path
@@ -51,7 +51,7 @@ export function query(path, parameters) {
 export const get = async path => (await call('GET', path)).json()
 export const post = async (path, body) => (await call('POST', path, body)).json()
 
-/** A file that needs the token, which a plain link could not show. */
+/** Downloads a file that requires the token, which a plain link could not send. */
 export async function download(path) {
   const response = await call('GET', path)
   const name = /filename="?([^";]+)/.exec(response.headers.get('Content-Disposition') ?? '')?.[1] ?? 'download'
@@ -75,10 +75,10 @@ export const handOver = (node, reason) => post(query('/v1/cluster/leader', { rea
 export const removeMember = async (node, reason) => { await call('DELETE', member(node, reason)) }
 export const seatMember = async (node, reason, seat) => { await call('PUT', member(node, reason), seat) }
 
-/** Finished transactions. */
+/** Lists finished transactions. */
 export const history = filter => get(query('/v1/history', filter))
 
-/** A transaction, from the history if the coordinators know it no longer, or know less of it. */
+/** Loads a transaction, from the history if the coordinators have forgotten it or keep only a summary. */
 export async function transaction(id, hasHistory) {
   const written = async () => {
     const old = hasHistory ? await get(`/v1/history/${encodeURIComponent(id)}`).catch(() => null) : null

@@ -1,4 +1,7 @@
-/** Shows the page that the address names, and what every page shows: who this node is, what is stuck, whether it answers. */
+/**
+ * Routes the URL to a page and renders the parts common to all pages: this node's identity, the stuck count and the
+ * connection state.
+ */
 
 import * as api from './api.js'
 import { html, nothing, render } from './lit.js'
@@ -13,7 +16,7 @@ import transaction from './pages/transaction.js'
 import participants from './pages/participants.js'
 import cluster from './pages/cluster.js'
 
-/** A page is a function of its address, and gives `{title, view(), poll?(), every?}`. */
+/** A page is a function of its URL that returns `{title, view(), poll?(), every?}`. */
 const PAGES = [
   [/^\/console\/?$/, overview],
   [/^\/console\/in-doubt$/, inDoubt],
@@ -29,7 +32,7 @@ let page = null
 let timer
 let painting = false
 
-/** Draws once, however many things have changed. What is unchanged in the page stays as it is, with its focus. */
+/** Combines any number of changes into one render. Unchanged elements are kept, including their focus. */
 function paint() {
   if (!painting) {
     painting = true
@@ -98,14 +101,14 @@ function banner() {
   return nothing
 }
 
-/** Whoever reads by ear or goes by keyboard begins a new page at its top. */
+/** Moves the focus to the heading, so that screen reader and keyboard users start a new page at its top. */
 function toHeading() {
   const heading = main.querySelector('h1')
   heading.tabIndex = -1
   heading.focus({ preventScroll: true })
 }
 
-/** On a phone the navigation is wider than the screen. */
+/** Scrolls the current link into view, because on a phone the navigation is wider than the screen. */
 function reveal() {
   const here = document.querySelector('nav a[aria-current]')
   if (here) {
@@ -135,7 +138,7 @@ function show(focus) {
   poll(page)
 }
 
-/** Pages that ask for more than the feed has do so again and again, but not in a tab that nobody sees. */
+/** Polls for pages that need more data than the live feed provides, except in a hidden tab. */
 async function poll(polled) {
   if (polled.poll && !document.hidden && live.state !== 'locked') {
     await polled.poll()

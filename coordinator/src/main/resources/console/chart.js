@@ -1,12 +1,12 @@
-/** Small charts of the last minutes, as pictures with their text beside them. */
+/** Small SVG charts of the last few minutes, with text labels. */
 
 import { html, svg, nothing } from './lit.js'
 
 const HEIGHT = 56
-/** A node that has just started would show a line at the edge of an empty picture. */
+/** The time spans of a chart. With one fixed span, a node that has just started would show an almost empty chart. */
 const WIDTHS = { 60: '1 min ago', 120: '2 min ago', 300: '5 min ago' }
 
-/** The next round number above: an axis that changes each second cannot be read. */
+/** Rounds up to a round number, because an axis that changes every second is unreadable. */
 export function ceiling(value) {
   if (value <= 5) {
     return 5
@@ -15,7 +15,7 @@ export function ceiling(value) {
   return [1, 2, 5, 10].map(step => step * unit).find(step => step >= value)
 }
 
-/** Path segments of the values; a value that is missing breaks the line. */
+/** Returns the SVG path segments of the values; a missing value breaks the line. */
 function line(values, top, width) {
   let pen = 'M'
   return values.map((value, at) => {
@@ -30,8 +30,9 @@ function line(values, top, width) {
 }
 
 /**
- * @param label what it shows, for who cannot see it
- * @param series of `{values, tone, area?}`, one value a second, the newest last
+ * Renders a chart.
+ * @param label description for screen readers
+ * @param series of `{values, tone, area?}`, one value per second, the newest last
  * @param unit of the axis
  */
 export function chart(label, series, unit = '') {

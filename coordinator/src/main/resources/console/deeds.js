@@ -30,7 +30,7 @@ const COLUMNS = [
   { title: 'Why', cell: deed => deed.reason ?? '' },
 ]
 
-/** @returns `{poll, view}` for a page to put below its own */
+/** @returns `{poll, view}`, which a page renders below its own content */
 export function deeds() {
   let items = []
   let asked = 0

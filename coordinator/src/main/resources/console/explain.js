@@ -1,13 +1,13 @@
-/** Says in plain words what is the matter with a transaction, and which step is safe. Pure. */
+/** Pure functions that explain a transaction's problem in plain words and name the safe next step. */
 
 import { list } from './format.js'
 
 const PATIENCE = 5_000
 
-/** Branches that keep a decided transaction from ending. */
+/** Whether a branch prevents a decided transaction from completing. */
 export const isOpen = branch => ['enlisted', 'prepared', 'hazard'].includes(branch.state)
 
-/** Whether somebody has to be told again, or to look. */
+/** Whether a decided transaction has a failed delivery, or a hazard that an operator must inspect. */
 export const isStuck = transaction => transaction.decision !== undefined
   && transaction.branches.some(branch => branch.state === 'hazard' || (isOpen(branch) && branch.lastError))
 
@@ -22,7 +22,7 @@ const REASONS = {
 
 const START = who => `Start ${who}, or fix its network. It then receives the decision automatically, within 30 seconds.`
 
-/** What the coordinator says of a delivery that failed, as words for a person and as the cure. */
+/** Maps the coordinator's delivery errors to an explanation and a remedy. */
 const ERRORS = [
   [/^no instance of this participant/, who => `${who} is not running: none of its instances is registered.`, START],
   [/^(no (connection|address)|not called yet)/, who => `${who} cannot be reached.`, START],
@@ -46,8 +46,8 @@ export const errorInWords = (who, error) => (error ? known(error)[1](who) : `${w
 export const cure = (who, error) => (error ? known(error)[2](who) : START(who))
 
 /**
- * Why a branch may be ended by hand, or why not.
- * @param participants as /v1/participants lists them; undefined while not known
+ * Returns whether a branch may be resolved manually, and why.
+ * @param participants as /v1/participants lists them; undefined until they are loaded
  */
 export function resolvable(branch, participants) {
   if (!isOpen(branch)) {
@@ -80,7 +80,7 @@ function undecided(transaction, now) {
   return quiet('It is still running and not decided yet.', 'Nothing to do. If it is not committed before its deadline, it is aborted.')
 }
 
-/** What an operator recorded of a branch, if that is what an event tells. */
+/** Returns the operator's resolution of a branch, if the event is one. */
 export function recorded({ event, detail }) {
   const [, branch, outcome, who, reason] = (event === 'branch-resolved' && /^(\S+) (committed|aborted) by (.*?): (.*)$/s.exec(detail)) || []
   return branch && { branch, outcome, who, reason }
@@ -105,7 +105,7 @@ function ended(transaction) {
   return { ...ending, meaning: [words && `Detail: “${words}”.`, told].filter(Boolean).join(' ') }
 }
 
-/** The problem in one sentence, what it means, and the next step. */
+/** Returns the problem in one sentence, its meaning, and the next step. */
 export function explain(transaction, now) {
   if (transaction.status === 'active') {
     return undecided(transaction, now)

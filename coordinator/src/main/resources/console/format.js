@@ -1,4 +1,4 @@
-/** Numbers, ages and moments for people; the exact instant is always at hand. */
+/** Formats numbers, ages and times for display; the exact instant is always available as a tooltip. */
 
 import { html } from './lit.js'
 import { now } from './live.js'
@@ -31,7 +31,7 @@ export function duration(millis) {
   return `${Math.floor(ms / DAY)} d${hours ? ` ${hours} h` : ''}`
 }
 
-/** How long ago, in whole seconds at least: tenths would flicker. */
+/** The time since an instant, in whole seconds or larger units, because tenths would flicker. */
 export function age(instant) {
   const ms = now() - Date.parse(instant)
   return ms < SECOND ? 'now' : duration(ms < MINUTE ? Math.floor(ms / SECOND) * SECOND : ms).replace('.0', '')

@@ -1,3 +1,3 @@
-/** The one place that knows where templates come from. They escape whatever is put into them. */
+/** The only module that imports the template library. Templates escape all interpolated values. */
 export { html, svg, nothing, render } from '/console/lit/lit-html.js'
 export { repeat } from '/console/lit/directives/repeat.js'

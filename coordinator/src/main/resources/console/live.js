@@ -8,19 +8,19 @@
 import { headers, problemOf } from './api.js'
 
 const KEPT = 300
-/** Frames come each second. */
+/** The silence after which the feed counts as lost. Frames arrive every second. */
 const SILENCE = 4_000
 const PAUSE = 1_500
-/** Pages of one browser that keep the feed open. */
+/** Number of pages in one browser that keep the feed open. */
 const STREAMS = 3
-/** Between the single frames of any other page. */
+/** Interval at which the other pages fetch single frames. */
 const POLL = 3_000
 
-/** What all pages show of the present. */
+/** The current state, shared by all pages. */
 export const live = {
-  /** connecting, live, lost, full (no room for another viewer) or locked (a token is needed) */
+  /** connecting, live, lost, full (the viewer limit is reached) or locked (a token is needed) */
   state: 'connecting',
-  /** why the token is not enough; null if none was shown */
+  /** why the token was rejected; null if none was sent */
   refusal: null,
   /** when the state began, by this browser's clock */
   since: Date.now(),
@@ -28,15 +28,15 @@ export const live = {
   pulse: null,
   stuck: null,
   past: [],
-  /** the node's clock less the browser's */
+  /** the node's clock minus the browser's */
   ahead: 0,
 }
 
-/** The present by the node's clock: ages must be right where the browser's is not. */
+/** The current time by the node's clock, so that ages are correct even if the browser's clock is wrong. */
 export const now = () => Date.now() + live.ahead
 
 let greet
-/** Who looks, once this node has said so; null if it does not say. */
+/** Resolves to the current viewer when the node sends it, or to null if the node does not. */
 export const viewer = new Promise(resolve => { greet = resolve })
 
 let changed = () => {}
@@ -142,7 +142,7 @@ function hidden() {
 
 const pause = () => (!streams() ? POLL : live.state === 'live' ? PAUSE / 10 : PAUSE)
 
-/** Listens whenever the page is visible, and calls back after each change. */
+/** Follows the feed while the page is visible, and invokes the callback after each change. */
 export async function follow(callback) {
   changed = callback
   document.addEventListener('visibilitychange', () => (document.hidden ? hidden() : shown()))
@@ -155,7 +155,7 @@ export async function follow(callback) {
     }
     await new Promise(resolve => {
       wake = resolve
-      // Without a token there is nothing to come back for.
+      // Reconnecting is pointless without a token.
       if (channel && live.state !== 'locked') {
         setTimeout(resolve, pause())
       }
@@ -163,7 +163,7 @@ export async function follow(callback) {
   }
 }
 
-/** Comes back at once, with the token of now. */
+/** Reconnects immediately with the current token. */
 export function again() {
   become('connecting')
   wake()

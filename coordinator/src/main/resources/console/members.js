@@ -1,12 +1,12 @@
-/** What an operator can do to the coordinator's own nodes. Each step says what it means before it is done. */
+/** Operator actions on the coordinator nodes. Each action explains its effect before it runs. */
 
 import * as api from './api.js'
 import { html, nothing } from './lit.js'
 import { ask, icon, toast } from './ui.js'
 
 /**
- * A dialog that does one thing when it is agreed to, and stays open if that is refused.
- * @param work given what was filled in; returns what to tell the person
+ * A confirmation dialog that runs one action, and stays open if the action is rejected.
+ * @param work receives the form's values and returns the message to display
  */
 function confirm(title, body, agreement, work, tone = 'primary') {
   let sending = false

@@ -1,4 +1,4 @@
-/** A transaction's life as a picture: one lane for the decision, one for each branch. */
+/** Draws a transaction's timeline, with one lane for the decision and one for each branch. */
 
 import { html, svg, nothing } from './lit.js'
 import { duration } from './format.js'
@@ -6,7 +6,7 @@ import { duration } from './format.js'
 const RIGHT = 34
 const TOP = 38
 
-/** On a phone the names stand above their lanes. */
+/** On a phone, the names are placed above their lanes. */
 const WIDE = { width: 900, left: 150, lane: 34, above: false }
 const NARROW = { width: 360, left: 24, lane: 46, above: true }
 const SMALL = matchMedia('(max-width: 46rem)')
@@ -26,11 +26,12 @@ const WORDS = {
 
 export const eventInWords = event => WORDS[event] ?? event
 
-/** A branch is named first in the detail of its events. */
+/** The detail of a branch event starts with the branch id. */
 const branchOf = event => (event.event.startsWith('branch-') ? event.detail?.split(/[ :]/)[0] : undefined)
 
 /**
- * Where moments lie: milliseconds and hours in one picture, so that a gap grows with the logarithm of its length.
+ * Positions instants so that each gap grows with the logarithm of its length, which fits milliseconds and hours in one
+ * chart.
  * @returns a function from an instant to a coordinate
  */
 export function scale(instants, width) {
@@ -58,7 +59,7 @@ const SHORT = { 'commit-decided': 'decided', 'abort-decided': 'decided', 'branch
 const FIRST = ['begun', 'commit-decided', 'abort-decided', 'branch-hazard', 'branch-resolved', 'completed']
 const ROOM = 76
 
-/** Labels of the moments, the telling ones first, without those that would stand on each other. */
+/** Returns the time labels, most important first, and omits those that would overlap. */
 function ticks(events, x, end, left) {
   const start = Date.parse(events[0].at)
   const rank = event => (FIRST.indexOf(event.event) + FIRST.length + 1) % (FIRST.length + 1)
@@ -90,7 +91,7 @@ function lane(title, detail, events, { from, to, open }, x, row, { left, lane: h
     </g>`
 }
 
-/** @param now by the node's clock; what is open lasts until then */
+/** @param now the current time by the node's clock; open lanes extend to it */
 export function timeline(transaction, now) {
   const events = transaction.timeline
   if (!events.length) {

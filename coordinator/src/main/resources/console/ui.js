@@ -1,4 +1,4 @@
-/** Small parts that all pages are made of. */
+/** Small UI components that all pages share. */
 
 import { html, nothing, render, repeat, svg } from './lit.js'
 import { isStuck } from './explain.js'
@@ -16,7 +16,7 @@ const SHAPES = {
 
 export const icon = (shape, tone = '') => html`<svg class="icon ${tone}" viewBox="0 0 16 16" width="14" height="14" aria-hidden="true">${SHAPES[shape]}</svg>`
 
-/** Each state by a shape, a word and a colour: any two of them are enough. */
+/** Each state has a shape, a word and a colour; any two of them identify it. */
 const STATES = {
   active: ['ring', 'info', 'active'],
   committing: ['half', 'info', 'committing'],
@@ -43,15 +43,15 @@ export function state(name, word) {
   return html`<span class="state ${tone}">${icon(shape)}${word ?? text}</span>`
 }
 
-/** Where a transaction stands, and whether it goes on from there by itself. */
+/** Renders a transaction's status, and whether it is stuck. */
 export const status = transaction =>
   (isStuck(transaction) ? state('stuck', `${transaction.status}, stuck`) : state(transaction.status))
 
 /**
- * A table that becomes cards where there is no room. The roles are written out, since some browsers forget them when the
- * cells are laid out otherwise.
- * @param columns of `{title, cell(row), kind?}`; kind is a class, such as number
- * @param kind brief for cards of two lines without titles
+ * A table that turns into cards on narrow screens. The ARIA roles are explicit, because some browsers drop them when
+ * the cells' layout changes.
+ * @param columns of `{title, cell(row), kind?}`; kind is a CSS class, such as number
+ * @param kind brief for two-line cards without titles
  */
 export const table = (label, columns, rows, key, kind = '') => html`
   <table role="table" class=${kind} aria-label=${label}>
@@ -76,14 +76,14 @@ export const failure = problem => html`
 
 export const loading = () => html`<p class="muted loading">One moment …</p>`
 
-/** What only operators can do. Others do not see it: a button that would be refused helps nobody. */
+/** Renders an action only for operators, because the node would reject it for other users. */
 export const forOperators = step => (live.viewer?.operator ? step : nothing)
 
-/** Says to everybody else that there is more to do, once where they would look for it. */
+/** Shows other users one hint, in place of the hidden actions, that those need an operator's token. */
 export const onlyOperators = what => (live.viewer && !live.viewer.operator ? html`
   <p class="hint">You have read-only access. ${what} you need an operator’s token.</p>` : nothing)
 
-/** Tells people, and screen readers, what came of what they did. */
+/** Displays the result of an action, and announces it to screen readers. */
 export function toast(text, tone = 'good') {
   const place = document.getElementById('toasts')
   const note = document.createElement('div')
@@ -94,9 +94,9 @@ export function toast(text, tone = 'good') {
 }
 
 /**
- * Asks something in a dialog, in as many steps as it takes.
- * @param view (close, repaint) => template; close(answer) ends it
- * @returns the answer, undefined if the person turned away
+ * Opens a dialog, which can have several steps.
+ * @param view (close, repaint) => template; close(answer) closes the dialog
+ * @returns the answer, or undefined if the user cancelled
  */
 export function ask(view) {
   const dialog = document.createElement('dialog')

@@ -1,4 +1,4 @@
-# A bank on its own machine: bank-a unless the profile bank-b is active. Everything can be given as a flag as well.
+# A standalone bank: bank-a, unless the profile bank-b is active. Every value can also be set by a flag.
 server:
   address: 127.0.0.1
   port: 8711
@@ -18,7 +18,7 @@ spring:
     hikari:
       maximum-pool-size: 20
       connection-timeout: 3000
-      # A prepared transfer may hold an account for as long as its outcome is open: no call waits for that.
+      # A prepared transfer locks an account until its outcome is known, so calls limit their wait for locks.
       connection-init-sql: set lock_timeout = '2s'
   flyway:
     locations: classpath:db/bank

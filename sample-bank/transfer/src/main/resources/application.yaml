@@ -1,4 +1,4 @@
-# The transfer service. Everything can be given as a flag as well.
+# The transfer service. Every value can also be set by a flag.
 server:
   address: 127.0.0.1
   port: 8710
@@ -24,7 +24,7 @@ spring:
     hikari:
       maximum-pool-size: 20
       connection-timeout: 3000
-      # The row of a key is locked while the outcome of its transfer is open: no call waits for that.
+      # An idempotency key's row is locked until its transfer's outcome is known, so calls limit their wait for locks.
       connection-init-sql: set lock_timeout = '1s'
   flyway:
     locations: classpath:db/transfer

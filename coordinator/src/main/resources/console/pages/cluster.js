@@ -1,4 +1,4 @@
-/** The coordinator's own nodes: who leads, how far each log is, and what an operator can do about it. */
+/** The cluster page: the leader, each node's log position, and the operator actions on nodes. */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
@@ -30,7 +30,7 @@ export default ({ paint }) => {
     paint()
   }
 
-  /** Shows at once what has changed. */
+  /** Refreshes the page immediately after a successful action. */
   const then = step => async () => (await step()) && poll()
 
   const button = (text, step) => forOperators(html`<button @click=${step}>${text}</button>`)
@@ -46,7 +46,7 @@ export default ({ paint }) => {
       ${button('Remove …', then(() => remove(node.node)))}` }] : []),
   ]
 
-  /** The leader knows where the others are; each node knows its own place. */
+  /** Renders a node's log position. The leader knows every node's position; the others know only their own. */
   function behind(node) {
     const index = node.node === cluster.node ? cluster.log.lastIndex : node.matchIndex
     if (index === undefined) {

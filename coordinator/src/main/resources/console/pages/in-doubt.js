@@ -1,4 +1,7 @@
-/** What does not end by itself: on whom it waits, since when, the evidence, and the steps that are safe. */
+/**
+ * The in-doubt page: stuck transactions, the participant that each waits for and since when, the evidence, and the safe
+ * actions.
+ */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
@@ -16,7 +19,10 @@ const COLUMNS = [
   { title: 'Asked', kind: 'number', cell: debt => `${debt.attempts} ×` },
 ]
 
-/** Only what nobody but a person can end has a step of its own; the rest ends with its participant. */
+/**
+ * Only a hazard has its own action, because it needs an operator; other branches complete when their participant
+ * recovers.
+ */
 const steps = participant => ({ title: 'Steps', kind: 'steps', cell: debt =>
   (debt.state === 'hazard' ? resolveButton(debt, { ...debt, participant }, 'Record what you found …') : nothing) })
 

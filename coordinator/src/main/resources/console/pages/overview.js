@@ -1,4 +1,4 @@
-/** How things are, at a glance: is anything stuck, who leads, how much goes through. */
+/** The overview page: stuck transactions, the leader and the throughput. */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
@@ -9,7 +9,7 @@ import { icon, loading, state, table } from '../ui.js'
 
 const RECENT = 10
 
-/** Means over the last seconds: single ones jump. */
+/** Averages the last few seconds, because single values fluctuate. */
 function recent(field) {
   const seconds = live.past.slice(-RECENT)
   return seconds.length ? seconds.reduce((sum, second) => sum + second[field], 0) / seconds.length : 0
@@ -89,7 +89,7 @@ export default ({ paint }) => {
   }
 }
 
-/** Only the leader hears of the others. */
+/** Renders the last contact with a node, which only the leader tracks. */
 export function heard(member, cluster) {
   if (member.node === cluster.node) {
     return 'this node'
@@ -97,7 +97,7 @@ export function heard(member, cluster) {
   return member.lastContactAt ? html`${since(member.lastContactAt)} ago` : html`<span class="muted">–</span>`
 }
 
-/** Where to look for what only the leader knows. */
+/** Links to the leader's console for the data that only the leader has. */
 export function elsewhere(cluster) {
   const leader = cluster.members.find(member => member.node === cluster.leader)
   return !leader || leader.node === cluster.node ? nothing : html`

@@ -1,4 +1,4 @@
-/** The services that take part: which of their instances run, whether calls go through, what they owe. */
+/** The participants page: each service's running instances, whether calls reach it, and its outstanding deliveries. */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'

@@ -1,4 +1,4 @@
-/** Asks for the token, once for each tab; it is gone with the tab. */
+/** The sign-in page. The token is entered once per tab and discarded when the tab closes. */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'

@@ -1,4 +1,4 @@
-/** One transaction: what is the matter with it, what to do, and everything that is known. */
+/** The page of one transaction: its problem, the next step, and all known details. */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
@@ -17,7 +17,7 @@ async function copy(id) {
   await navigator.clipboard.writeText(id).then(() => toast('The id is copied.'), () => toast('This browser does not let pages copy.', 'bad'))
 }
 
-/** When the branch answered, or will be asked. */
+/** Renders when the branch acknowledged, or when the next delivery attempt is due. */
 function answer(branch, participants) {
   if (branch.acknowledgedAt) {
     return at(branch.acknowledgedAt)
@@ -48,7 +48,10 @@ export default ({ paint, argument: id }) => {
 
   const record = branch => resolveButton(shown, branch, `Record what you found at ${branch.participant} …`, poll)
 
-  /** A branch that is only late ends by itself, unless its service is gone for good. */
+  /**
+   * Offers manual resolution. A branch that is merely late completes automatically, unless its service is gone
+   * permanently.
+   */
   function byHand(branch) {
     const { allowed, why } = resolvable(branch, participants)
     return html`<p class="buttons">${allowed ? record(branch) : nothing}
@@ -85,7 +88,7 @@ export default ({ paint, argument: id }) => {
 
   const errors = () => shown.branches.filter(branch => branch.lastError)
 
-  /** Nothing where the address needs a trace and there was none. */
+  /** Returns undefined if the URL template needs a trace id and the transaction has none. */
   const traceUrl = () => {
     const url = live.viewer?.traceUrl
     return url?.includes('{trace}') && !shown?.trace ? undefined
@@ -95,7 +98,7 @@ export default ({ paint, argument: id }) => {
   return {
     title: () => shown?.name ?? 'Transaction',
     poll,
-    /** What has ended changes no more. */
+    /** Polls rarely after completion, because a completed transaction no longer changes. */
     get every() { return shown?.completedAt ? 60_000 : 2_000 },
     view: () => html`
       <p class="path"><a href="/console/transactions">Transactions</a></p>

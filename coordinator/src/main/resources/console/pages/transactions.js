@@ -1,4 +1,4 @@
-/** All transactions, newest first: those that the coordinators know, and the history in the same list where one is kept. */
+/** The transaction list, newest first: the coordinators' transactions, merged with the history if one is kept. */
 
 import * as api from '../api.js'
 import { html, nothing } from '../lit.js'
@@ -8,7 +8,7 @@ import { failure, loading, status, table, transactionLink } from '../ui.js'
 
 const LIMIT = 50
 
-/** Milliseconds that a list waits to be whole before it is shown without the history. */
+/** Milliseconds to wait for the history before the list is shown without it. */
 const PATIENCE = 500
 
 const ID = /^[0-9a-hjkmnp-tv-z]{26}$/i
@@ -18,18 +18,18 @@ const COLUMNS = [
   { title: 'State', cell: status },
   { title: 'Name', cell: one => html`
     <a class="name" href="/console/transactions/${one.transaction}">${one.name ?? 'without a name'}</a>` },
-  // The name leads there too, so a phone does without it.
+  // Hidden on phones, because the name links to the same page.
   { title: 'Id', kind: 'spare', cell: one => transactionLink(one.transaction) },
   { title: 'Participants', cell: one => [...new Set(one.branches.map(branch => branch.participant))].join(', ') || '–' },
   { title: 'Created', cell: one => ago(one.createdAt) },
 ]
 
-/** One list of both, newest first; what the coordinators know is newer than what was written down. */
+/** Merges both pages, newest first. The coordinators' entry wins, because it is more recent than the history's. */
 export function merged(known, old, limit = LIMIT) {
   const items = new Map([...(old?.items ?? []), ...known.items].map(one => [one.transaction, one]))
   const sorted = [...items.values()].sort((a, b) => (a.transaction < b.transaction ? 1 : -1))
   const more = Boolean(known.next || old?.next) || sorted.length > limit
-  // Beyond the end of the shorter page, the other may have some between.
+  // Truncate: beyond the limit, entries that were not fetched from one source may belong between those of the other.
   const shown = sorted.slice(0, limit)
   return { items: shown, next: more ? shown.at(-1)?.transaction : undefined }
 }
@@ -45,7 +45,7 @@ export default ({ paint, go, query }) => {
   let newer = null
   let problem = null
   let past = nothing
-  /** Whether the history, if there is one, had its say in what is shown. */
+  /** Whether the displayed list includes the history's response, if there is a history. */
   let isWhole = true
 
   async function load() {
@@ -63,7 +63,10 @@ export default ({ paint, go, query }) => {
     return merged(known, await old)
   }
 
-  /** A history that is off or away hides nothing of the present, but the page must not pass for complete. */
+  /**
+   * Queries the history. If it is disabled or unreachable, current transactions are still listed, with a note that the
+   * list is incomplete.
+   */
   async function finished(search) {
     if (!(await viewer)?.history) {
       past = html`Finished transactions are listed as long as the coordinators retain them, normally an hour. Set
@@ -82,7 +85,7 @@ export default ({ paint, go, query }) => {
 
   const same = (a, b) => a.items[0]?.transaction === b.items[0]?.transaction && a.items.length === b.items.length
 
-  /** Rows do not move under the eyes of who reads them: what is new waits behind a button. */
+  /** Updates rows in place and offers new ones behind a button, so that rows do not move while the user reads them. */
   async function poll() {
     try {
       const page = await load()

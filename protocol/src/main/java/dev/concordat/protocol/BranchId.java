@@ -16,7 +16,10 @@ public record BranchId(String value) implements Comparable<BranchId> {
         }
     }
 
-    /** Letters and digits in parts separated by dots. Without a pattern, as each call names several, and a log millions. */
+    /**
+     * Accepts letters and digits in dot-separated parts. Avoids a regular expression, because each call contains
+     * several ids and a log contains millions.
+     */
     private static boolean isWellFormed(String name) {
         boolean isInPart = false;
         for (int i = 0; i < name.length(); i++) {

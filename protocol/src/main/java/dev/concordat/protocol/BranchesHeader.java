@@ -80,7 +80,7 @@ public record BranchesHeader(List<Entry> branches) {
             return new Entry(branch, participant, null, instance, null);
         }
 
-        /** One line of the characters that a header may carry. */
+        /** Reduces the text to one line of characters that are valid in a header. */
         static String printable(String text) {
             String line = text.replaceAll("[^\\x20-\\x7e]", "?");
             return line.length() <= MAX_CAUSE ? line : line.substring(0, MAX_CAUSE);
@@ -145,7 +145,7 @@ public record BranchesHeader(List<Entry> branches) {
         return new BranchesHeader(entries);
     }
 
-    /** A vote that is given counts, whoever held it before. */
+    /** A vote takes precedence over the instance that held the branch open. */
     private static Entry entry(BranchId branch, Map<String, Object> parameters) {
         ParticipantName participant = new ParticipantName(text(parameters, "participant"));
         if (!parameters.containsKey("vote") && parameters.containsKey("instance")) {

@@ -1,6 +1,6 @@
 package dev.concordat.protocol;
 
-/** What was decided for a global transaction. Irrevocable once applied. */
+/** The decision to commit or abort a global transaction. Irrevocable once applied. */
 public enum Decision implements WireName {
     /** Every branch commits. */
     COMMIT("commit"),

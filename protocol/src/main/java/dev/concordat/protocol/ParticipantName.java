@@ -12,7 +12,7 @@ public record ParticipantName(String value) implements Comparable<ParticipantNam
         }
     }
 
-    /** Without a pattern, for the same reason as in {@link BranchId}. */
+    /** Avoids a regular expression, for the same reason as {@link BranchId}. */
     private static boolean isWellFormed(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);

@@ -25,7 +25,7 @@ public record PollRequest(
         @Nullable List<BranchResult> results,
         @Nullable Boolean idle) {
 
-    /** Creates a poll that says nothing about other slots. */
+    /** Creates a poll that does not report the state of other slots. */
     public PollRequest(
             String participant,
             String channel,

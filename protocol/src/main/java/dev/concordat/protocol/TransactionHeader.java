@@ -117,7 +117,7 @@ public record TransactionHeader(
                 isText(parameters.get(BRANCHES), COMPACT));
     }
 
-    /** Whether a parameter says so, as a token or as a string. */
+    /** Whether a parameter has the expected value, as a token or as a string. */
     private static boolean isText(@Nullable Object value, String expected) {
         return value instanceof CharSequence text && expected.contentEquals(text);
     }

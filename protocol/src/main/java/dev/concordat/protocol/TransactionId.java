@@ -26,7 +26,7 @@ public record TransactionId(String value) implements Comparable<TransactionId> {
     private static final char LAST_ASCII = '\u007f';
     private static final long MAX_MILLIS = (1L << 48) - 1;
 
-    /** What each character of ASCII stands for; -1 if it is none of the alphabet. */
+    /** The digit value of each ASCII character; -1 if the character is not in the alphabet. */
     private static final byte[] DIGITS = new byte[LAST_ASCII + 1];
 
     static {
@@ -51,8 +51,8 @@ public record TransactionId(String value) implements Comparable<TransactionId> {
     }
 
     /**
-     * Reads an identifier in any case. Upper-casing turns some letters beyond ASCII into letters within it, so those are
-     * refused first.
+     * Parses an identifier, ignoring case. Non-ASCII letters are rejected first, because upper-casing turns some of
+     * them into ASCII letters.
      *
      * @throws IllegalArgumentException if it is not a ULID
      */

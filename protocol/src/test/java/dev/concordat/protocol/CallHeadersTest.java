@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The wire forms of the read-only marker, the abort header and the compact branch list. */
+/** Tests the wire forms of the read-only marker, the abort header and the compact branch list. */
 class CallHeadersTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");

@@ -18,7 +18,10 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The files in {@code golden} are the contract for participants in other languages; never edit a released one. */
+/**
+ * Compares the JSON form of the wire records with the files in {@code golden}. Those files are the contract for
+ * participants in other languages; never edit a released one.
+ */
 class GoldenWireTest {
 
     private static final String ID = "01ARYZ6S41ZZZZZZZZZZZZZZZZ";
@@ -121,7 +124,7 @@ class GoldenWireTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("records")
-    void aRecordIsWrittenAsItsGoldenFileSaysAndReadBack(String name, Object value) throws IOException {
+    void recordRoundTripsThroughItsGoldenFile(String name, Object value) throws IOException {
         String written = json.writeValueAsString(value);
 
         assertThat(json.readTree(written)).isEqualTo(json.readTree(golden(name)));

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Headers and identifiers that are nearly right: each is read or refused by an {@link IllegalArgumentException}, nothing
- * loops, and what was read is written so that it is read as the same again.
+ * Fuzzes the parsers with nearly valid headers and identifiers. Each input is parsed or rejected with an {@link
+ * IllegalArgumentException}, no parser loops, and a parsed value survives a round trip.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HeaderFuzzTest {
@@ -69,22 +69,22 @@ class HeaderFuzzTest {
     private static final Pattern ULID = Pattern.compile("[0-7][0-9A-HJKMNP-TV-Z]{25}", Pattern.CASE_INSENSITIVE);
 
     private interface Check {
-        /** Whether the text was read. */
+        /** Returns whether the text was parsed. */
         boolean accepts(String text);
     }
 
     @Test
-    void aRequestHeaderIsReadOrRefused() {
+    void requestHeaderRoundTripsOrIsRejected() {
         fuzz(REQUEST, text -> comesBack(text, TransactionHeader::parse, TransactionHeader::format));
     }
 
     @Test
-    void aResponseHeaderIsReadOrRefused() {
+    void responseHeaderRoundTripsOrIsRejected() {
         fuzz(RESPONSE, text -> comesBack(text, BranchesHeader::parse, BranchesHeader::format));
     }
 
     @Test
-    void onlyTheLettersOfAUlidAreReadAsOne() {
+    void onlyValidUlidsParseAsTransactionIds() {
         fuzz(ID, text -> {
             TransactionId id = orNull(text, TransactionId::parse);
             assertThat(id != null).isEqualTo(ULID.matcher(text).matches());
@@ -94,12 +94,12 @@ class HeaderFuzzTest {
     }
 
     @Test
-    void aBranchIsReadAsItIsOrRefused() {
+    void branchIdRoundTripsOrIsRejected() {
         fuzz("1.2.a", text -> comesBack(text, BranchId::new, BranchId::value));
     }
 
     @Test
-    void aParticipantIsReadAsItIsOrRefused() {
+    void participantNameRoundTripsOrIsRejected() {
         fuzz("bank-a", text -> comesBack(text, ParticipantName::new, ParticipantName::value));
     }
 
@@ -136,7 +136,7 @@ class HeaderFuzzTest {
         }
     }
 
-    /** Up to three pieces lost, doubled or put in. */
+    /** Applies up to three mutations, each of which deletes, duplicates, replaces or inserts a fragment. */
     private static String mutated(String right, RandomGenerator random) {
         StringBuilder text = new StringBuilder(right);
         for (int i = random.nextInt(4); i > 0; i--) {

@@ -24,13 +24,13 @@ class HeadersTest {
     }
 
     @Test
-    void timeThatHasRunOutIsZero() {
+    void negativeTimeLeftIsFormattedAsZero() {
         assertThat(new TransactionHeader(ID, Duration.ofMillis(-5), new BranchId("1")).format())
                 .contains("timeout=0;");
     }
 
     @Test
-    void parametersMayComeInAnyOrderWithSpacesAndStrangers() {
+    void parserAcceptsAnyOrderSpacesAndUnknownParameters() {
         TransactionHeader header = TransactionHeader.parse(
                 "  \"01aryz6s41zzzzzzzzzzzzzzzz\"; branch=\"2.1\"; x; y=?0; z=tok/en;timeout=7  ");
 
@@ -54,7 +54,7 @@ class HeadersTest {
                 "\"01ARYZ6S41ZZZZZZZZZZZZZZZZ\";timeout=1;branch=\"1",
                 "\"01ARYZ6S41ZZZZZZZZZZZZZZZZ\";timeout=9999999999999999;branch=\"1\""
             })
-    void aMalformedRequestHeaderIsRefused(String value) {
+    void rejectsMalformedRequestHeader(String value) {
         assertThatIllegalArgumentException().isThrownBy(() -> TransactionHeader.parse(value));
     }
 
@@ -70,7 +70,7 @@ class HeadersTest {
     }
 
     @Test
-    void aRequestMayAskToKeepTheLocalTransactionOpen() {
+    void requestHeaderCarriesThePrepareMode() {
         TransactionHeader header =
                 new TransactionHeader(ID, Duration.ofMillis(7), new BranchId("2")).withPrepare(PrepareMode.ON_REQUEST);
 
@@ -84,7 +84,7 @@ class HeadersTest {
     }
 
     @Test
-    void aRequestThatIsPassedOnSaysByWhomAndWhatIsLeft() {
+    void forwardedRequestCarriesForwardingInstanceAndTimeLeft() {
         TransactionHeader header = new TransactionHeader(ID, Duration.ofMillis(70), new BranchId("2"))
                 .withRedirectsReported()
                 .passedOn("i-\"8\"", Duration.ofMillis(60));
@@ -104,7 +104,7 @@ class HeadersTest {
     }
 
     @Test
-    void aVoteCountsWhoeverHeldTheBranch() {
+    void voteTakesPrecedenceOverHoldingInstance() {
         assertThat(BranchesHeader.parse("\"1\";participant=\"clinic\";instance=\"i-7\";vote=prepared")
                         .branches())
                 .containsExactly(
@@ -131,13 +131,13 @@ class HeadersTest {
                 "\"1\";participant=\"a\";vote=prepared \"2\";participant=\"a\";vote=prepared",
                 "\"1\\x\";participant=\"a\";vote=prepared"
             })
-    void aMalformedResponseHeaderIsRefused(String value) {
+    void rejectsMalformedResponseHeader(String value) {
         assertThatIllegalArgumentException().isThrownBy(() -> BranchesHeader.parse(value));
     }
 
-    /** Whatever arrives is either read or refused; nothing else is thrown and nothing loops. */
+    /** Any input is parsed or rejected; the parser throws no other exception and does not loop. */
     @Test
-    void noiseIsRefusedAndNeverBreaksTheReader() {
+    void parserRejectsRandomInputWithoutOtherExceptions() {
         long seed = Long.getLong("concordat.seed", System.nanoTime());
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         String alphabet = "\"\\;=,.1aA?-: \t\u00e4" + "prepared";

@@ -11,14 +11,14 @@ class NamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"1", "2.1", "A", "a1.B2.c3", "12345678901234567890123456789012"})
-    void branchesOfTheContractAreTaken(String name) {
+    void acceptsValidBranchIds(String name) {
         assertThat(new BranchId(name).value()).isEqualTo(name);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {"", ".", "1.", ".1", "1..2", "1-2", "1 ", "1\n", "ä", "1'", "123456789012345678901234567890123"})
-    void otherBranchesAreRefused(String name) {
+    void rejectsInvalidBranchIds(String name) {
         assertThatIllegalArgumentException().isThrownBy(() -> new BranchId(name));
     }
 
@@ -31,18 +31,18 @@ class NamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "Bank", "bank_a", "bank.a", "bank a", "bänk", "bank\n"})
-    void otherParticipantsAreRefused(String name) {
+    void rejectsInvalidParticipantNames(String name) {
         assertThatIllegalArgumentException().isThrownBy(() -> new ParticipantName(name));
     }
 
     @Test
-    void aParticipantHasAtMost63Characters() {
+    void participantNameHasAtMost63Characters() {
         assertThat(new ParticipantName("a".repeat(63)).value()).hasSize(63);
         assertThatIllegalArgumentException().isThrownBy(() -> new ParticipantName("a".repeat(64)));
     }
 
     @Test
-    void everyWordOfTheWireIsReadBack() {
+    void wireNamesRoundTripAndUnknownOnesAreRejected() {
         for (Vote vote : Vote.values()) {
             assertThat(Vote.fromWire(vote.wireName())).isEqualTo(vote);
         }

@@ -23,7 +23,7 @@ class TlsFailureTest {
     }
 
     @Test
-    void theCalledOnesCertificateIsRefused() {
+    void explainsRejectedServerCertificate() {
         assertThat(reason(new CertificateExpiredException())).isEqualTo("its certificate has expired: renew it there");
         assertThat(reason(new CertificateNotYetValidException())).contains("clocks");
         assertThat(reason(new CertificateException(new CertPathBuilderException("unable to find valid path"))))
@@ -33,9 +33,9 @@ class TlsFailureTest {
                 .contains("subjectAltName");
     }
 
-    /** Two Java versions, two texts. */
+    /** The wording of the alert differs between Java versions. */
     @Test
-    void theCallersCertificateIsRefused() {
+    void explainsRejectedClientCertificate() {
         assertThat(reason("Received fatal alert: certificate_required"))
                 .isEqualTo(reason("(certificate_required) Received fatal alert: certificate_required"))
                 .contains("put one into the key store of the-bundle");
@@ -43,7 +43,7 @@ class TlsFailureTest {
     }
 
     @Test
-    void whatIsNotAboutCertificatesIsPassedOn() {
+    void keepsTheMessageOfFailuresUnrelatedToCertificates() {
         assertThat(reason("Received fatal alert: handshake_failure"))
                 .isEqualTo("it refuses the connection (handshake_failure)");
         assertThat(reason("Remote host terminated the handshake")).isEqualTo("Remote host terminated the handshake");

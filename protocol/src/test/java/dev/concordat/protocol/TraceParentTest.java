@@ -12,7 +12,7 @@ class TraceParentTest {
     private static final String VALID = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
 
     @Test
-    void whatIsReadIsWrittenSoAgain() {
+    void validTraceParentRoundTrips() {
         TraceParent read = TraceParent.parse(VALID);
 
         assertThat(read).hasToString(VALID);
@@ -22,7 +22,7 @@ class TraceParentTest {
     }
 
     @Test
-    void ofALaterVersionTheCommonPartIsRead() {
+    void parsesTheCommonFieldsOfLaterVersions() {
         assertThat(TraceParent.read("cc" + VALID.substring(2) + "-what-the-future-is-like"))
                 .hasToString(VALID);
         assertThat(TraceParent.read("cc" + VALID.substring(2) + ".what")).isNull();
@@ -42,7 +42,7 @@ class TraceParentTest {
                 "00_4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01",
                 "ff-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01"
             })
-    void whatIsNotValidIsLeftOut(String text) {
+    void invalidValueIsIgnoredByReadAndRejectedByParse(String text) {
         assertThat(TraceParent.read(text)).isNull();
         assertThatIllegalArgumentException().isThrownBy(() -> TraceParent.parse(text));
     }

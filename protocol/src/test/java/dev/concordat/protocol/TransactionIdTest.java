@@ -16,7 +16,7 @@ class TransactionIdTest {
     private static final byte[] ZEROES = new byte[TransactionId.RANDOM_BYTES];
 
     @Test
-    void theTimeInsideIsTheCreationTime() {
+    void idEncodesItsCreationTime() {
         long seed = Long.getLong("concordat.seed", System.nanoTime());
         RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         for (int i = 0; i < 1_000; i++) {
@@ -32,7 +32,7 @@ class TransactionIdTest {
     }
 
     @Test
-    void aKnownTimeAndKnownBitsGiveTheKnownForm() {
+    void encodingMatchesKnownUlids() {
         byte[] ones = new byte[TransactionId.RANDOM_BYTES];
         Arrays.fill(ones, (byte) 0xff);
 
@@ -42,13 +42,13 @@ class TransactionIdTest {
     }
 
     @Test
-    void theOrderIsThatOfTheCreationTimes() {
+    void idsAreOrderedByCreationTime() {
         assertThat(TransactionId.of(1, ZEROES)).isLessThan(TransactionId.of(2, ZEROES));
         assertThat(TransactionId.of(31, ZEROES)).isLessThan(TransactionId.of(32, ZEROES));
     }
 
     @Test
-    void aTimeBeyond48BitsIsRefused() {
+    void rejectsTimestampOutside48Bits() {
         assertThatIllegalArgumentException().isThrownBy(() -> TransactionId.of(1L << 48, ZEROES));
         assertThatIllegalArgumentException().isThrownBy(() -> TransactionId.of(-1, ZEROES));
     }
@@ -68,7 +68,7 @@ class TransactionIdTest {
                 "01ARYZ6S41ZZZZZZZZZZZZZZZ\u0131",
                 " 1ARYZ6S41ZZZZZZZZZZZZZZZZ"
             })
-    void whatIsNotAUlidIsRefused(String text) {
+    void rejectsInvalidUlids(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> TransactionId.parse(text));
     }
 }

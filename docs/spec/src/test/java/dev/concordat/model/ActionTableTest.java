@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table in docs/protocol.md that says which code does what an action of the model does. */
+/** Checks the table in docs/protocol.md that maps each action of the model to the code that implements it. */
 class ActionTableTest {
 
     private static final Path ROOT = Path.of(System.getProperty("basedir", "."), "..", "..");
@@ -22,12 +22,12 @@ class ActionTableTest {
     private static final Pattern METHOD = Pattern.compile("`([A-Z]\\w+)\\.([a-z]\\w+)`");
 
     @Test
-    void everyActionHasARowAndNoRowIsOfAnythingElse() throws IOException {
+    void tableListsExactlyTheActionsOfTheModel() throws IOException {
         assertThat(rows().keySet()).isEqualTo(ModuleText.actions());
     }
 
     @Test
-    void theCodeOfEveryActionIsThere() throws IOException {
+    void everyMethodNamedInTheTableExists() throws IOException {
         Map<String, String> rows = rows();
         assertThat(rows).isNotEmpty();
         for (Map.Entry<String, String> row : rows.entrySet()) {

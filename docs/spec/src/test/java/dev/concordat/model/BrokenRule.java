@@ -12,8 +12,11 @@ import static dev.concordat.model.Feature.Rounds;
 import java.util.List;
 import java.util.Set;
 
-/** A rule of the protocol that is broken on purpose, and what comes of it. Two terms and two branches suffice. */
-@SuppressWarnings("ImmutableEnumChecker") // nobody else has the collections in it
+/**
+ * A mutant of the model: a deliberately broken protocol rule, with the property that it must violate. Two terms and two
+ * branches are enough to find each violation.
+ */
+@SuppressWarnings("ImmutableEnumChecker") // the collections are not shared
 enum BrokenRule {
     EARLY_FORGETTING("forgets an unacknowledged commit", Property.Atomicity, Ages),
     EARLY_FORGETTING_ITSELF("forgets an unacknowledged commit", Property.CommitRemembered, Ages),
@@ -57,14 +60,16 @@ enum BrokenRule {
     LEAVING_ALONE("rolls back a prepared branch alone", Property.NoUnilateralExit),
     LOST_DEADLINE("loses a deadline", Property.EveryBegunTransactionIsDecided, Begins, Lossy),
     SILENT_ABOUT_STRANGERS("leaves out whom a decision does not name", Property.EveryPreparedBranchEnds, Lossy),
-    /** Delivery alone has to bring it; inquiries would mend it. */
+    /** Runs without inquiries, which would hide the defect by fetching the decision. */
     SENT_IS_DONE("takes what was sent for done", Property.EveryCommitArrives, Lossy) {
         @Override
         Set<Feature> features() {
             return Configuration.features(Pushes, Lossy);
         }
     },
-    /** Not a rule, but a half of the protocol: without inquiries nobody ends what was never decided. */
+    /**
+     * Disables inquiries instead of breaking a rule. Without them, branches of an undecided transaction stay prepared.
+     */
     NOBODY_ASKS(Configuration.NONE, Property.EveryPreparedBranchEnds, Lossy) {
         @Override
         Set<Feature> features() {
@@ -90,7 +95,7 @@ enum BrokenRule {
         this.features.add(Asks);
     }
 
-    /** As the module says it. */
+    /** Returns the rule's name in the module, the argument of {@code Breaks}. */
     String text() {
         return text;
     }

@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * One run of the model.
+ * The configuration of one model checker run.
  *
- * @param name of its directory
+ * @param name name of the run's directory
  * @param losses how many databases may lose a prepared transaction
  * @param broken the rule that is broken, or {@link #NONE}
  */
@@ -31,17 +31,17 @@ record Configuration(
         return chosen;
     }
 
-    /** Liveness is checked of fair runs, and there symmetry and view would be unsound. */
+    /** Liveness is checked under fairness, where symmetry and view reduction would be unsound. */
     private boolean isFair() {
         return properties.stream().anyMatch(property -> property.kind() == Property.Kind.LIVENESS);
     }
 
-    /** Over before a second compiler would pay: within some ten thousand steps. */
+    /** Whether the run ends within a few tens of thousands of steps, before the C2 JIT compiler would pay off. */
     boolean isShort() {
         return !broken.equals(NONE) || isFair() || branches == 1;
     }
 
-    /** The configuration file of TLC. */
+    /** Returns the content of TLC's configuration file. */
     String text() {
         List<String> names =
                 IntStream.rangeClosed(1, branches).mapToObj(i -> "b" + i).toList();

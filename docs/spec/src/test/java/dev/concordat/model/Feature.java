@@ -1,6 +1,6 @@
 package dev.concordat.model;
 
-/** What may happen in a run of the model: its Boolean constants, by the names that they have there. */
+/** A behaviour that a run of the model can enable. Each value is named after a Boolean constant of the module. */
 enum Feature {
     Begins,
     Ages,

@@ -19,19 +19,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * The model of the protocol keeps every property, and none that would be kept whatever the protocol did. Its runs come one
- * after the other, which leaves a core to the modules that are built meanwhile.
+ * Checks that the protocol model satisfies every property, and that no property holds vacuously. The runs are
+ * sequential, which leaves a core to the modules that are built concurrently.
  */
 class ModelTest {
 
-    /** Of the module, and not of the protocol. */
+    /** Actions that only broken rules enable; they are not part of the protocol. */
     private static final Set<String> ONLY_BROKEN = Set.of("RollBackAlone", "Disconnect");
 
     private static final Map<Sound, SearchResult> RESULTS = new EnumMap<>(Sound.class);
 
     @ParameterizedTest
     @EnumSource(Sound.class)
-    void theProtocolKeepsItsPropertiesInEveryState(Sound sound) throws Exception {
+    void protocolSatisfiesItsPropertiesInEveryState(Sound sound) throws Exception {
         assumeTrue(!sound.isLong() || Boolean.getBoolean("soak"), "only with -Dsoak");
         SearchResult result = result(sound);
 
@@ -42,7 +42,7 @@ class ModelTest {
     }
 
     @Test
-    void everyActionIsTakenSomewhere() throws Exception {
+    void everyProtocolActionIsTakenInSomeRun() throws Exception {
         Map<String, Long> taken = new HashMap<>();
         for (Sound sound : Sound.values()) {
             if (sound.countsActions()) {
@@ -77,7 +77,7 @@ class ModelTest {
     }
 
     @Test
-    void everyRuleThatTheModuleCanBreakIsBroken() throws IOException {
+    void brokenRulesMatchThoseDeclaredInTheModule() throws IOException {
         Set<String> broken = Arrays.stream(BrokenRule.values())
                 .map(BrokenRule::text)
                 .filter(text -> !text.equals(Configuration.NONE))
@@ -87,7 +87,7 @@ class ModelTest {
     }
 
     @Test
-    void thePageOfTheModelNamesEveryBrokenRule() throws IOException {
+    void readmeListsEveryBrokenRule() throws IOException {
         List<String> page = Files.readAllLines(Tlc.SPEC.resolve("README.md"));
 
         for (BrokenRule rule : BrokenRule.values()) {

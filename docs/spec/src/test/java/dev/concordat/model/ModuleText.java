@@ -7,7 +7,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What the text of the module says of itself. */
+/** Extracts the names of actions and rules from the source of the TLA+ module. */
 final class ModuleText {
 
     private static final Pattern NEXT = Pattern.compile("(?ms)^Next ==$(.*?)^\\(\\*");
@@ -16,7 +16,7 @@ final class ModuleText {
 
     private ModuleText() {}
 
-    /** The actions that the next step is one of. */
+    /** Returns the actions listed in {@code Next}. */
     static Set<String> actions() throws IOException {
         Matcher next = NEXT.matcher(text());
         if (!next.find()) {
@@ -25,7 +25,7 @@ final class ModuleText {
         return all(NAME, next.group(1));
     }
 
-    /** The rules that can be broken. */
+    /** Returns the rules that can be broken. */
     static Set<String> rules() throws IOException {
         return all(RULE, text());
     }

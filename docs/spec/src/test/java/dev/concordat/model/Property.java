@@ -3,7 +3,7 @@ package dev.concordat.model;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What the module promises, by the names that it has there. */
+/** A safety or liveness property of the model. Each value is named after its definition in the module. */
 enum Property {
     TypeOK(Kind.STATE),
     Atomicity(Kind.STATE),

@@ -7,12 +7,12 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What TLC said.
+ * The parsed output of one TLC run.
  *
- * @param isComplete it went through all states and found no error
- * @param violated the property that it found violated, by the name in the module
- * @param left states that it has found and not looked at
- * @param taken how often each action was taken, where that was counted
+ * @param isComplete whether TLC explored all states and found no error
+ * @param violated name of the violated property in the module; null if there is none
+ * @param left number of states that were found but not explored
+ * @param taken how often each action was taken, if the run counted actions
  */
 record SearchResult(
         boolean isComplete,
@@ -30,7 +30,11 @@ record SearchResult(
             "Error: (?:(?:Invariant|Action property) (\\w+) is violated|(Temporal properties were violated))");
     private static final Pattern TAKEN = Pattern.compile("(?m)^<(\\w+) line .*>: \\d+:(\\d+)$");
 
-    /** @param only what a violation of a temporal property, which TLC does not name, must be of */
+    /**
+     * Parses TLC's output.
+     *
+     * @param only the property to report for a temporal violation, because TLC does not name it
+     */
     static SearchResult of(String output, @Nullable Property only) {
         return new SearchResult(
                 output.contains("Model checking completed. No error has been found."),

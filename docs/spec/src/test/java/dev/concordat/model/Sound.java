@@ -11,22 +11,25 @@ import static dev.concordat.model.Feature.Rounds;
 
 import java.util.List;
 
-/** The protocol as it is, in configurations each of which has a job of its own. */
-@SuppressWarnings("ImmutableEnumChecker") // nobody else has the collections in it
+/** The configurations that check the unmodified protocol. Each covers a different aspect. */
+@SuppressWarnings("ImmutableEnumChecker") // the collections are not shared
 enum Sound {
-    /** The usual way, all votes in the carried list, with all that can happen after the decision. */
+    /** The common path, with all votes in the branch list, and everything that can happen after the decision. */
     CARRIED(3, 3, 1, 30_000, Property.safety(), Ages, Operators, Pushes, Asks),
-    /** All that can happen before the decision: begun or not, enlisted, silent. Under one leader; {@link #PAIR} has three. */
+    /**
+     * Everything before the decision: explicit begin or none, enlistment, and branches without a vote. Uses one leader;
+     * {@link #PAIR} has three.
+     */
     BEGUN(3, 1, 0, 100_000, Property.safety(), Begins, Ages, Rounds, Pushes, Asks),
-    /** Everything, between two participants. */
+    /** All features but conversations, with two participants. */
     PAIR(2, 3, 1, 90_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Asks),
-    /** Everything, with one participant: enough to take every action. */
+    /** All features but conversations, with one participant, which is enough to take each of their actions. */
     ALONE(1, 2, 1, 3_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Asks),
-    /** Everything, between three participants. */
+    /** All features but conversations, with three participants. */
     WHOLE(3, 3, 1, 1_500_000, Property.safety(), Begins, Ages, Rounds, Operators, Pushes, Asks),
-    /** Branches that an instance holds open for later calls, and instances that vanish. */
+    /** Branches that an instance holds open for later calls, and instances that crash. */
     HELD(2, 2, 0, 30_000, Property.safety(), Begins, Rounds, Holds, Pushes, Asks),
-    /** What is held open ends, although nobody may ever ask for it. */
+    /** A held branch ends even if its vote is never requested. */
     HELD_ENDS(
             1,
             2,
@@ -38,9 +41,9 @@ enum Sound {
             Pushes,
             Asks,
             Lossy),
-    /** Everything prepared ends, although any delivery may be lost. */
+    /** Every prepared branch ends, although any delivery may be lost. */
     LIVE(2, 2, 0, 500, List.of(Property.EveryPreparedBranchEnds, Property.EveryCommitArrives), Pushes, Asks, Lossy),
-    /** Everything begun is decided. */
+    /** Every begun transaction is decided. */
     DECIDED(
             1,
             3,
@@ -53,9 +56,9 @@ enum Sound {
             Pushes,
             Asks,
             Lossy),
-    /** Whoever is in a commit is reached without asking. */
+    /** A commit reaches all its branches without inquiries. */
     PUSHED(2, 2, 0, 500, List.of(Property.EveryCommitArrives), Pushes, Lossy),
-    /** Everything ends without a dispatcher. */
+    /** Every prepared branch ends without a dispatcher. */
     PULLED(2, 2, 0, 500, List.of(Property.EveryPreparedBranchEnds, Property.EveryCommitArrives), Asks, Lossy);
 
     private final int branches;
@@ -74,17 +77,22 @@ enum Sound {
         this.features = features;
     }
 
-    /** Fewer would mean that the model no longer does what it is there for. */
+    /**
+     * The minimum number of distinct states. Fewer would mean that the model no longer explores the intended behaviour.
+     */
     long fewestStates() {
         return fewestStates;
     }
 
-    /** Whether the configuration is too large for every build. */
+    /** Whether the configuration is too large to run in every build. */
     boolean isLong() {
         return this == WHOLE;
     }
 
-    /** Whether its actions are counted. That takes three times as long, and these small ones take every action between them. */
+    /**
+     * Whether the run counts its actions. Counting triples the run time, and these two small configurations together
+     * take every action.
+     */
     boolean countsActions() {
         return this == ALONE || this == HELD_ENDS;
     }

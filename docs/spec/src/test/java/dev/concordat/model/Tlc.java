@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import tlc2.TLC;
 
-/** The model checker, in a process of its own for each run, since it keeps its state in static fields. */
+/** Runs the TLC model checker. Each run gets its own process, because TLC keeps its state in static fields. */
 final class Tlc {
 
     static final Path SPEC = Path.of(System.getProperty("basedir", "."));
@@ -21,7 +21,7 @@ final class Tlc {
     private Tlc() {}
 
     /**
-     * Runs the configuration to its end, or to the first violation. Its files stay in target/spec.
+     * Runs the configuration to completion or to the first violation. Its files remain in target/spec.
      *
      * @param counts whether to count how often each action is taken
      */
@@ -47,20 +47,20 @@ final class Tlc {
     }
 
     private static List<String> command(Configuration configuration, boolean counts) {
-        // It takes what is left over: tests of other modules wait with deadlines meanwhile.
+        // Low priority, because tests of other modules run concurrently and have timeouts.
         List<String> command = new ArrayList<>(List.of(
                 "nice",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:+UseSerialGC",
                 "-Xmx1g",
-                // Most of the time of most runs is loading classes.
+                // Class loading dominates the time of most runs.
                 "-XX:+AutoCreateSharedArchive",
                 "-XX:SharedArchiveFile=" + RUNS.resolve("tlc.jsa").toAbsolutePath()));
         if (configuration.isShort()) {
             command.add("-XX:TieredStopAtLevel=1");
         }
         command.addAll(List.of("-cp", jar(), TLC.class.getName(), "-workers", "1", "-fp", "0", "-metadir", "states"));
-        // Liveness is judged of all states at once, and not of the first ones too.
+        // Check liveness once on the complete state graph, not also on partial graphs.
         command.addAll(List.of("-lncheck", "final"));
         if (counts) {
             command.addAll(List.of("-coverage", "60"));

@@ -1,4 +1,4 @@
-/** Runs the model checker on docs/spec, and holds model, pages and code together. */
+/** Tests that run the model checker on docs/spec and keep the model, the documentation and the code consistent. */
 @NullMarked
 package dev.concordat.model;
 

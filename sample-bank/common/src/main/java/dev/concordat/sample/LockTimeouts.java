@@ -5,7 +5,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.support.SQLErrorCodeSQLExceptionTranslator;
 import org.springframework.jdbc.support.SQLExceptionTranslator;
 
-/** Lets a lock timeout of PostgreSQL (55P03) be what it is, a locking failure; by its SQLSTATE alone Spring cannot tell. */
+/**
+ * Translates PostgreSQL's lock timeout (55P03) into Spring's locking failure exception. Spring's default translation by
+ * SQLSTATE does not recognise it.
+ */
 @Configuration(proxyBeanMethods = false)
 public class LockTimeouts {
 

@@ -5,7 +5,7 @@ import java.math.BigDecimal;
 import java.util.regex.Pattern;
 
 /**
- * An amount in whole cents, which may be negative; as text it always has two decimals.
+ * An amount of money in whole cents, which may be negative. Its text form always has two decimals.
  *
  * @param cents the amount
  */
@@ -14,9 +14,9 @@ public record Money(long cents) {
     private static final Pattern TEXT = Pattern.compile("-?[0-9]{1,12}(\\.[0-9]{1,2})?");
 
     /**
-     * Reads an amount such as {@code 10}, {@code 10.5} or {@code -10.50}.
+     * Parses an amount such as {@code 10}, {@code 10.5} or {@code -10.50}.
      *
-     * @throws IllegalArgumentException if the text is no number of at most twelve digits and two decimals
+     * @throws IllegalArgumentException if the text is not a number with at most twelve digits and two decimals
      */
     public static Money parse(String text) {
         if (!TEXT.matcher(text).matches()) {

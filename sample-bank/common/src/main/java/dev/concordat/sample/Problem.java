@@ -6,13 +6,13 @@ import org.springframework.http.HttpStatus;
 import org.springframework.http.ProblemDetail;
 
 /**
- * A refusal, as the caller is to read it (RFC 9457).
+ * An error response, sent as problem details (RFC 9457).
  *
  * @param status HTTP status
- * @param slug what the problem's type ends in
- * @param title the kind of problem, for people
+ * @param slug last segment of the problem's type
+ * @param title human-readable kind of problem
  * @param detail what happened and what to do next
- * @param transaction the global transaction that it happened in; absent if there was none
+ * @param transaction the global transaction in which the problem occurred; absent if there was none
  */
 public record Problem(
         HttpStatus status,
@@ -27,17 +27,17 @@ public record Problem(
         this(status, slug, title, detail, null);
     }
 
-    /** A body that cannot be read as what is due. */
+    /** Creates the problem for a malformed request. */
     public static Problem invalidRequest(String detail) {
         return new Problem(HttpStatus.BAD_REQUEST, "invalid-request", "Invalid request", detail);
     }
 
-    /** The same problem, said to belong to that transaction. */
+    /** Returns a copy of this problem that names the given transaction. */
     public Problem in(String newTransaction) {
         return new Problem(status, slug, title, detail, newTransaction);
     }
 
-    /** The slug of a problem that another service answered with; empty if its type is none of ours. */
+    /** Returns the slug of a problem from another service; empty if its type lacks the sample's prefix. */
     public static String slugOf(ProblemDetail answered) {
         String type = String.valueOf(answered.getType());
         return type.startsWith(PREFIX) ? type.substring(PREFIX.length()) : "";

@@ -1,6 +1,6 @@
 package dev.concordat.sample;
 
-/** Carries a {@link Problem} out of the work that it ends; as an unchecked exception it rolls back. */
+/** Ends a request with a {@link Problem}. It is unchecked, so it rolls back the transaction. */
 public class ProblemException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

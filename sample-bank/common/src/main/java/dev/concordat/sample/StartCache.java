@@ -9,8 +9,8 @@ import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Says in one line that Java cannot use the ahead-of-time cache of an image, as after a change of Java or of the jar. Java itself
- * takes five lines, and is told to be silent ({@code -Xlog:aot=off}).
+ * Logs a one-line warning if the JVM cannot use the image's AOT cache, for example after a change of the JVM or the
+ * jar. It replaces the JVM's own five-line message, which is disabled with {@code -Xlog:aot=off}.
  */
 public final class StartCache implements ApplicationListener<ApplicationStartedEvent> {
 
@@ -26,7 +26,7 @@ public final class StartCache implements ApplicationListener<ApplicationStartedE
                         cache));
     }
 
-    /** The cache that is not used, if there is one; {@code info} tells whether the JVM shares anything. */
+    /** Returns the cache that is configured but unused, if any. {@code info} shows whether class sharing is active. */
     static Optional<String> left(List<String> options, String info) {
         return options.stream()
                 .filter(option -> option.startsWith(OPTION) && !info.contains("sharing"))

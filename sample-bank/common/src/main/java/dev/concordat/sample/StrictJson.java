@@ -8,7 +8,7 @@ import tools.jackson.databind.cfg.CoercionInputShape;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.type.LogicalType;
 
-/** Refuses unknown fields, fields given twice, and a number or a truth value where a text is due. */
+/** Makes Jackson reject unknown fields, duplicate fields, and numbers or booleans where a string is expected. */
 public final class StrictJson implements JsonMapperBuilderCustomizer {
 
     @Override

@@ -1,6 +1,6 @@
 /**
- * What both kinds of service of the sample share: money and problem details. No persistence and no calls to others live
- * here.
+ * Types that the bank and transfer services share: money and problem details. Contains no persistence and no remote
+ * calls.
  */
 @NullMarked
 package dev.concordat.sample;

@@ -12,13 +12,13 @@ class MoneyTest {
 
     @ParameterizedTest
     @CsvSource({"10.00,1000", "10,1000", "10.5,1050", "0.01,1", "-3.20,-320", "999999999999.99,99999999999999"})
-    void textBecomesCents(String text, long cents) {
+    void parsesAmountsIntoCents(String text, long cents) {
         assertThat(Money.parse(text).cents()).isEqualTo(cents);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1e3", "+5", "5.", ".5", "1.001", "1,00", "ten", " 1", "1234567890123", "NaN", "٣"})
-    void anythingElseIsRefused(String text) {
+    void rejectsMalformedAmounts(String text) {
         assertThatIllegalArgumentException().isThrownBy(() -> Money.parse(text));
     }
 

@@ -10,12 +10,12 @@ class StartCacheTest {
     private static final List<String> OPTIONS = List.of("-Xmx1g", "-XX:AOTCache=bank.aot");
 
     @Test
-    void aCacheThatDoesNotFitIsNamed() {
+    void reportsConfiguredCacheThatIsNotUsed() {
         assertThat(StartCache.left(OPTIONS, "mixed mode")).contains("bank.aot");
     }
 
     @Test
-    void nothingIsSaidOfOneThatIsUsedOrThatNobodyWanted() {
+    void reportsNothingWhenCacheIsUsedOrNotConfigured() {
         assertThat(StartCache.left(OPTIONS, "mixed mode, sharing")).isEmpty();
         assertThat(StartCache.left(List.of("-Xmx1g"), "mixed mode")).isEmpty();
     }

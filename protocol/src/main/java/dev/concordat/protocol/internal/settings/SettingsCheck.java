@@ -12,8 +12,8 @@ import java.util.regex.Pattern;
 import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
- * Enforces that every {@code concordat.*} key is either bound or reported (ADR 52). Whether a spelling is bound is
- * Spring's answer ({@link SettingEntry#binds}), and is not modelled here.
+ * Enforces that every {@code concordat.*} key is either bound or reported (ADR 52). Spring's binder determines whether
+ * a spelling is bound ({@link SettingEntry#binds}); its rules are not duplicated here.
  */
 public final class SettingsCheck {
 
@@ -77,7 +77,7 @@ public final class SettingsCheck {
                 .anyMatch(reference -> Setting.letters(reference).equals(Setting.letters(key)));
     }
 
-    /** Only a variable is matched loosely: otherwise {@code a.b: ${A_B}} would excuse itself. */
+    /** Only an environment variable is matched loosely: otherwise {@code a.b: ${A_B}} would count as its own use. */
     private static boolean isUsedByPlaceholder(SettingEntry entry, Set<String> references) {
         return entry.environment() ? isAmong(references, entry.key()) : references.contains(entry.key());
     }
@@ -175,7 +175,7 @@ public final class SettingsCheck {
         return new SettingFinding(key, "there is no such property", suggestion(entry, nearest), fatal);
     }
 
-    /** A typo comes before a name with the same words, and that before all others. */
+    /** Prefers a name within typo distance, then a name with the same words, then any other. */
     private Setting nearest(String key) {
         return settings.stream()
                 .map(setting -> {

@@ -4,11 +4,11 @@ import dev.concordat.sample.Money;
 import org.springframework.data.annotation.Id;
 
 /**
- * An account as it is stored.
+ * A stored bank account.
  *
- * @param id its number
- * @param initialCents what it was opened with
- * @param balanceCents what is on it, never negative
+ * @param id the account number
+ * @param initialCents the opening balance
+ * @param balanceCents the current balance, never negative
  */
 record Account(@Id Integer id, long initialCents, long balanceCents) {
 

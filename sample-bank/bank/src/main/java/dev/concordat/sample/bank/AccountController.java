@@ -17,7 +17,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The bank's face: balances for everyone, entries for services inside a global transaction. */
+/** The bank's REST API: any client can read balances, and services post entries within a global transaction. */
 @RestController
 class AccountController {
 
@@ -81,17 +81,17 @@ class AccountController {
     }
 
     /**
-     * An account, as it is shown.
+     * The response body for an account.
      *
-     * @param account bank and number
-     * @param balance what is on it
+     * @param account bank and account number
+     * @param balance the current balance
      */
     record AccountView(String account, Money balance) {}
 
     /**
-     * A change of a balance.
+     * The request body for a balance change.
      *
-     * @param amount to be added; negative for a debit
+     * @param amount the amount to add; negative for a debit
      */
     record EntryRequest(@Nullable String amount) {}
 }

@@ -5,13 +5,14 @@ import org.springframework.data.jdbc.repository.query.Modifying;
 import org.springframework.data.jdbc.repository.query.Query;
 import org.springframework.data.repository.ListCrudRepository;
 
-/** The accounts of this bank. */
+/** Repository of this bank's accounts. */
 interface AccountRepository extends ListCrudRepository<Account, Integer> {
 
     /**
-     * Adds to the balance, unless it would become negative; both in one statement, so that no other change gets between.
+     * Adds to the balance unless it would become negative. The check and the update are one statement, so no concurrent
+     * change can come between them.
      *
-     * @return whether there is such an account and it has the funds
+     * @return whether the account exists and has sufficient funds
      */
     @Modifying
     @Query("""
@@ -20,13 +21,13 @@ interface AccountRepository extends ListCrudRepository<Account, Integer> {
             """)
     boolean add(int id, long cents);
 
-    /** The account once no prepared change of it waits for its outcome; waits for that up to {@code lock_timeout}. */
+    /** Returns the account after waiting, up to {@code lock_timeout}, for the outcome of any prepared change to it. */
     @Query("select * from account where id = :id for share")
     Optional<Account> findSettled(int id);
 
     /**
-     * What is on all accounts and was at first. The share locks wait for changes that are prepared, and last until the
-     * transaction's outcome: only so a sum over several banks is one of the same moment.
+     * Sums the current and opening balances under share locks. The locks wait for prepared changes and are held until
+     * the transaction's outcome, which makes a sum over several banks consistent.
      */
     @Query("""
             select coalesce(sum(balance_cents), 0) as balance_cents, coalesce(sum(initial_cents), 0) as initial_cents
@@ -34,14 +35,14 @@ interface AccountRepository extends ListCrudRepository<Account, Integer> {
             """)
     Totals lockedTotals();
 
-    /** The same as of now, without waiting: the sum over several banks may be one of different moments. */
+    /** Sums the balances without waiting for locks, so a sum over several banks may be inconsistent. */
     @Query("""
             select coalesce(sum(balance_cents), 0) as balance_cents, coalesce(sum(initial_cents), 0) as initial_cents
             from account
             """)
     Totals totals();
 
-    /** How many transactions are prepared in this database, but for those of the global transaction of that id. */
+    /** Counts the prepared transactions in this database, except those of the given global transaction. */
     @Query("""
             select count(*) from pg_prepared_xacts
             where database = current_database() and gid not like '%' || :except || '%'

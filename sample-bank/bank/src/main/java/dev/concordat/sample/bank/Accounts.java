@@ -11,7 +11,7 @@ import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** What can be done with accounts. Thread-safe; each method is one local transaction. */
+/** Reads and changes account balances. Thread-safe; each method is one local transaction. */
 @Service
 class Accounts {
 
@@ -24,9 +24,10 @@ class Accounts {
     }
 
     /**
-     * Books an amount, negative for a debit, as one branch of a global transaction: balance and entry, or neither.
+     * Posts an amount, negative for a debit, as one branch of a global transaction. The balance and the ledger entry
+     * are written atomically.
      *
-     * @throws ProblemException if there is no such account, or not enough on it
+     * @throws ProblemException if the account does not exist or has insufficient funds
      */
     @Transactional
     void book(TransactionHeader branch, int id, Money amount) {
@@ -39,10 +40,10 @@ class Accounts {
     }
 
     /**
-     * The account's balance, committed changes only. A change that was acknowledged to a client is decided, and may be on
-     * its way here: it is waited for.
+     * Returns the account's committed balance. Waits for prepared changes, because a change that was acknowledged to a
+     * client is decided but may not have been delivered here yet.
      *
-     * @throws ProblemException if there is no such account
+     * @throws ProblemException if the account does not exist
      * @throws PessimisticLockingFailureException if a change is in doubt for longer than {@code lock_timeout}
      */
     @Transactional
@@ -50,7 +51,7 @@ class Accounts {
         return balance(id, accounts.findSettled(id));
     }
 
-    /** The same without waiting. */
+    /** Returns the account's committed balance without waiting for prepared changes. */
     @Transactional(readOnly = true)
     Money balance(int id) {
         return balance(id, accounts.findById(id));
@@ -60,19 +61,19 @@ class Accounts {
         return account.map(Account::balance).orElseThrow(() -> new ProblemException(unknown(Integer.toString(id))));
     }
 
-    /** Sums of one moment over all banks that take part in the present global transaction. */
+    /** Returns totals that are consistent across all banks that participate in the current global transaction. */
     @Transactional
     Totals lockedTotals() {
         return accounts.lockedTotals();
     }
 
-    /** Sums of this moment at this bank. */
+    /** Returns this bank's current totals without locking. */
     @Transactional(readOnly = true)
     Totals totals() {
         return accounts.totals();
     }
 
-    /** Transactions here that wait for their outcome, but for those of one global transaction. */
+    /** Counts this bank's prepared transactions, except those of the given global transaction. */
     long countPrepared(String except) {
         return accounts.countPrepared(except);
     }

@@ -5,7 +5,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sums for whoever audits all banks together. */
+/** Serves this bank's totals for an audit across all banks. */
 @RestController
 class AuditController {
 
@@ -16,8 +16,8 @@ class AuditController {
     }
 
     /**
-     * The sums; with {@code locked=true} and in a global transaction they are of one moment over all banks. The audit's
-     * own transaction, given by {@code except}, is not counted as prepared.
+     * Returns the totals. With {@code locked=true} and in a global transaction, they are consistent across all banks.
+     * The audit's own transaction, given by {@code except}, is not counted as prepared.
      */
     @GetMapping("/audit")
     BankAudit audit(
@@ -28,11 +28,11 @@ class AuditController {
     }
 
     /**
-     * Sums over all accounts.
+     * The totals of all accounts.
      *
-     * @param total what is on them
-     * @param initialTotal what was on them at first
-     * @param prepared transactions of this bank's database that wait for their outcome
+     * @param total sum of the current balances
+     * @param initialTotal sum of the opening balances
+     * @param prepared number of prepared transactions in this bank's database
      */
     record BankAudit(Money total, Money initialTotal, long prepared) {}
 }

@@ -8,7 +8,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Import;
 
-/** Starts one bank; {@code concordat.participant.name} says which. */
+/** Starts one bank, which is named by {@code concordat.participant.name}. */
 @SpringBootApplication(proxyBeanMethods = false)
 @Import({LockTimeouts.class, ProblemAdvice.class, StartCache.class, StrictJson.class})
 class BankApplication {

@@ -10,7 +10,10 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-/** An account that another transfer holds for longer than {@code lock_timeout}: nothing was done, try again. */
+/**
+ * Returns 503 when another transfer locks an account for longer than {@code lock_timeout}. Nothing was changed, so the
+ * client can retry.
+ */
 @RestControllerAdvice
 @Order(Ordered.HIGHEST_PRECEDENCE)
 class BusyAdvice {

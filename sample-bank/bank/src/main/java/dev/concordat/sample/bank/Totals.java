@@ -1,9 +1,9 @@
 package dev.concordat.sample.bank;
 
 /**
- * Sums over all accounts of this bank.
+ * The totals of all accounts of this bank.
  *
- * @param balanceCents what is on them
- * @param initialCents what was on them at first
+ * @param balanceCents sum of the current balances
+ * @param initialCents sum of the opening balances
  */
 record Totals(long balanceCents, long initialCents) {}

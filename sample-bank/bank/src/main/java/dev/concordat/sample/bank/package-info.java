@@ -1,5 +1,6 @@
 /**
- * A bank: accounts, and the ledger entries that explain their balances. It knows nothing of other banks or of transfers.
+ * The bank service: accounts, and the ledger entries that explain their balances. It does not depend on other banks or
+ * on transfers.
  */
 @NullMarked
 package dev.concordat.sample.bank;

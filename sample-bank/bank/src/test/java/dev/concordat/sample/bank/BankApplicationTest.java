@@ -18,7 +18,7 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.web.client.RestClient;
 
-/** What a bank answers by itself; no coordinator is there. */
+/** Tests the responses of a bank that runs without a coordinator. */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
 class BankApplicationTest {
 
@@ -46,7 +46,7 @@ class BankApplicationTest {
     }
 
     @Test
-    void accountsAreOpenedWithAThousand() {
+    void accountsOpenWithABalanceOf1000() {
         var body = client.get().uri("/accounts/100").retrieve().body(String.class);
 
         assertThat(body).isEqualTo("{\"account\":\"bank-a/100\",\"balance\":\"1000.00\"}");
@@ -54,7 +54,7 @@ class BankApplicationTest {
 
     @ParameterizedTest
     @CsvSource({"101", "0", "07", "seven", "99999999999"})
-    void otherAccountsAreUnknown(String id) {
+    void unknownAccountReturns404(String id) {
         assertProblem(
                 client.get().uri("/accounts/" + id).retrieve().toEntity(ProblemDetail.class), 404, "account-unknown");
     }
@@ -66,7 +66,7 @@ class BankApplicationTest {
         "1, 0.00, 400, invalid-request",
         "1, 1e3, 400, invalid-request"
     })
-    void whatCannotBeBookedIsRefused(int id, String amount, int status, String slug) {
+    void rejectsEntriesThatCannotBePosted(int id, String amount, int status, String slug) {
         var answer = client.post()
                 .uri("/accounts/" + id + "/entries")
                 .header(HEADER, "\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5000;branch=\"1\"")

@@ -12,8 +12,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 /**
- * Plays the demo and keeps serving until Ctrl-C, or until the process that started it ends. Exit codes: 0 if the audit
- * is clean, 1 otherwise or if something could not be started.
+ * Runs the demo and keeps serving until Ctrl-C, or until the parent process ends. Exits with 0 if the audit is clean,
+ * and with 1 if it is not or if a process could not be started.
  */
 final class Demo {
 
@@ -37,7 +37,7 @@ final class Demo {
         System.exit(code);
     }
 
-    /** Maven may be killed so that it cannot tell us. */
+    /** Exits when the parent exits, because Maven may be killed without a chance to signal this process. */
     private static void endWith(ProcessHandle parent) {
         Thread.ofPlatform().daemon().name("parent").start(() -> {
             parent.onExit().join();
@@ -106,7 +106,7 @@ final class Demo {
         }
     }
 
-    /** Each run has its own logs. */
+    /** Deletes the logs of the previous run. */
     private void forgetLogs() {
         if (!Files.isDirectory(settings.logs())) {
             return;

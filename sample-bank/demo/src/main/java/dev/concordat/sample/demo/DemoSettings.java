@@ -9,14 +9,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@code -Ddemo.…} says.
+ * The demo's settings, read from the system properties {@code -Ddemo.…}.
  *
  * @param repository root of the source tree
  * @param logs directory of the log files
- * @param ports where everything listens
- * @param transfers how many
- * @param clients how many at once
- * @param exit whether to end after the audit
+ * @param ports the ports of all processes
+ * @param transfers number of transfers
+ * @param clients number of concurrent clients
+ * @param exit whether to exit after the audit
  */
 record DemoSettings(Path repository, Path logs, StackPorts ports, int transfers, int clients, boolean exit) {
 
@@ -40,7 +40,7 @@ record DemoSettings(Path repository, Path logs, StackPorts ports, int transfers,
                 !System.getProperty("demo.exit", "false").equals("false"));
     }
 
-    /** A sentence for each port that somebody else has. */
+    /** Returns an error message for each port that is already in use. */
     List<String> taken() {
         Map<Integer, String> flags = new LinkedHashMap<>();
         ports.coordinators().forEach(port -> flags.put(port, "demo.coordinator-port=… (the first of three)"));

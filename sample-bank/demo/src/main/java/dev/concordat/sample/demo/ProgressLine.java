@@ -5,7 +5,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Shows how far the clients are: often on a terminal, seldom elsewhere. */
+/** Displays the clients' progress. It refreshes frequently on a terminal and rarely on other outputs. */
 final class ProgressLine {
 
     private static final int WIDTH = 24;
@@ -27,7 +27,7 @@ final class ProgressLine {
         var unused = timer.scheduleAtFixedRate(this::show, period, period, TimeUnit.MILLISECONDS);
     }
 
-    /** Shows the last state and nothing more. */
+    /** Displays the final state and stops refreshing. */
     void end() {
         timer.shutdownNow();
         show();

@@ -2,12 +2,12 @@ package dev.concordat.sample.demo;
 
 import java.util.Locale;
 
-/** Measures laps. Not thread-safe. */
+/** Measures lap times. Not thread-safe. */
 final class Stopwatch {
 
     private long start = System.nanoTime();
 
-    /** Time since the last lap, for people; begins the next. */
+    /** Returns the formatted time since the last lap and starts the next lap. */
     String lap() {
         String text = String.format(Locale.ROOT, "%.1f s", seconds());
         start = System.nanoTime();

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** A thousand transfers, two murders, and an audit. */
+/** The demo scenario: runs the transfers, kills the leading coordinator and then a bank, and audits the databases. */
 final class Story {
 
     private static final int DRAIN_SECONDS = 60;
@@ -33,7 +33,7 @@ final class Story {
         this.load = new Load(stack.transfer().url(), System.nanoTime());
     }
 
-    /** Whether the audit is clean. */
+    /** Runs the scenario and returns whether the audit is clean. */
     boolean play() {
         terminal.heading("%,d transfers from %d clients".formatted(settings.transfers(), settings.clients()));
         Stopwatch watch = new Stopwatch();
@@ -43,7 +43,7 @@ final class Story {
         ProgressLine progress = new ProgressLine(terminal, load.tally(), settings.transfers());
         progress.start();
         CompletableFuture<Void> leaderBack = after(0.1, clients, this::killLeader);
-        // One after the other: two starts at once would share the machine, and both seem slow.
+        // Wait for the leader's restart first: two concurrent restarts would compete for the CPU and both look slow.
         after(0.4, clients, () -> leaderBack).join();
         CompletableFuture<Void> bankBack = after(0.4, clients, this::killBank);
         CompletableFuture.allOf(clients, leaderBack, bankBack).join();
@@ -66,7 +66,7 @@ final class Story {
         return murder(stack.bankB(), "a bank");
     }
 
-    /** Kills at once and restarts in the background: the load goes on, and so does the story. */
+    /** Kills the process immediately and restarts it in the background, while the load and the scenario continue. */
     private CompletableFuture<Void> murder(JavaProcess victim, String role) {
         Stopwatch watch = new Stopwatch();
         victim.kill();
@@ -82,7 +82,7 @@ final class Story {
                 task -> Thread.ofPlatform().name("restart").start(task));
     }
 
-    /** Once that share of the transfers is settled. */
+    /** Runs the action once the given share of the transfers is settled. */
     private CompletableFuture<Void> after(
             double share, CompletableFuture<Void> clients, Supplier<CompletableFuture<Void>> act) {
         long due = Math.round(settings.transfers() * share);

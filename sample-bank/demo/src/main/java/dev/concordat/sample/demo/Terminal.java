@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.util.Optional;
 
 /**
- * Writes the story: lines that stay, and below them one line of progress that moves where the output is a terminal.
+ * Writes the demo's output: permanent lines, followed by one progress line that is updated in place on a terminal.
  * Thread-safe.
  */
 final class Terminal {
@@ -42,7 +42,7 @@ final class Terminal {
         line(bold(text));
     }
 
-    /** Replaces the line of progress; elsewhere than on a terminal it is a line like others. */
+    /** Replaces the progress line. If the output is not a terminal, prints an ordinary line instead. */
     synchronized void progress(String text) {
         if (moves) {
             out.print(CLEAR_LINE + "  " + text);

@@ -1,4 +1,4 @@
-/** The demo: starts the stack, tells its story on the terminal, and ends everything with itself. */
+/** The demo, which starts the stack, runs a failure scenario on the terminal, and stops all processes when it exits. */
 @NullMarked
 package dev.concordat.sample.demo;
 

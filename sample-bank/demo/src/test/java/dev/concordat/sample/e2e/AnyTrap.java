@@ -5,10 +5,10 @@ import static org.awaitility.Awaitility.await;
 import java.util.List;
 import java.util.Optional;
 
-/** Traps on several ways, of which one is taken. */
+/** A group of traps on alternative routes, of which a request takes only one. */
 record AnyTrap(List<Trap> traps) {
 
-    /** Waits until one has caught something and returns the transaction in its path. */
+    /** Waits until one trap has caught an exchange, and returns the transaction id in its path. */
     String awaitTransaction() {
         return await().atMost(Sample.LIMIT)
                 .until(
@@ -20,13 +20,13 @@ record AnyTrap(List<Trap> traps) {
                 .orElseThrow();
     }
 
-    /** What is held goes on. The other ways are free again. */
+    /** Releases the held exchange and disarms the other traps. */
     void letGo() {
         traps.stream().filter(trap -> trap.caught().isPresent()).forEach(Trap::letGo);
         traps.forEach(Trap::disarm);
     }
 
-    /** Breaks the connection that is held. The other ways are free again. */
+    /** Breaks the held connection and disarms the other traps. */
     void cut() {
         traps.stream().filter(trap -> trap.caught().isPresent()).forEach(Trap::cut);
         traps.forEach(Trap::disarm);

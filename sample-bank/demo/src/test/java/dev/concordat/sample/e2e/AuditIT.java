@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The command that an operator has, against contradictions made by hand. */
+/** Tests the operator's audit command against inconsistencies that the tests inject. */
 @ExtendWith(SampleExtension.class)
 @Tag("long")
 class AuditIT {
@@ -21,7 +21,7 @@ class AuditIT {
     private static final String OWNER = "concordat";
 
     @Test
-    void whatIsSoundIsClean(Sample sample) {
+    void reportsConsistentSystemAsClean(Sample sample) {
         committed(sample, 71);
 
         var audit = AuditCommand.of(sample.stack()).run(OWNER);
@@ -32,7 +32,7 @@ class AuditIT {
     }
 
     @Test
-    void aBusySystemIsClean(Sample sample) {
+    void reportsSystemUnderLoadAsClean(Sample sample) {
         var load = IntStream.range(0, 8)
                 .mapToObj(client -> sample.transferMeanwhile("bank-a/72", "bank-b/72", "0.01", "busy-audit-" + client))
                 .toList();
@@ -45,7 +45,7 @@ class AuditIT {
     }
 
     @Test
-    void aRoleThatMayOnlyReadTheFenceIsEnough(Sample sample) throws SQLException {
+    void auditNeedsOnlySelectOnTheFenceTable(Sample sample) throws SQLException {
         Database admin = sample.stack().postgres().admin();
         execute(admin, "create role auditor login");
         try {
@@ -68,7 +68,7 @@ class AuditIT {
     }
 
     @Test
-    void anOrphanIsInDoubt(Sample sample) throws SQLException {
+    void reportsOrphanedPreparedTransactionAsInDoubt(Sample sample) throws SQLException {
         String transaction = new RawInitiator(sample).transaction();
         Database bank = sample.stack().bankDatabase(0);
         String gid = "concordat:" + Sample.CLUSTER + ":" + transaction + ":1:stranger:99999999";
@@ -85,7 +85,7 @@ class AuditIT {
     }
 
     @Test
-    void aDecisionWhoseParticipantIsDownIsInDoubt(Sample sample) {
+    void reportsUndeliveredDecisionAsInDoubt(Sample sample) {
         Trap delivery = sample.bankB().catchRequest("/commit");
         var transfer = sample.transferMeanwhile("bank-a/74", "bank-b/74", "10.00", "undelivered-audit");
         delivery.awaitCaught();
@@ -107,7 +107,7 @@ class AuditIT {
     }
 
     @Test
-    void aHalfCommittedTransactionIsAViolation(Sample sample) throws SQLException {
+    void reportsHalfCommittedTransactionAsViolation(Sample sample) throws SQLException {
         String transaction = committed(sample, 75);
         Database bank = sample.stack().bankDatabase(1);
         String here = " where transaction_id = '" + transaction + "'";
@@ -125,7 +125,7 @@ class AuditIT {
     }
 
     @Test
-    void aRowThatIsLostIsAViolation(Sample sample) throws SQLException {
+    void reportsLostFenceRowAsViolation(Sample sample) throws SQLException {
         committed(sample, 76);
         String transaction = committed(sample, 76);
         Database bank = sample.stack().bankDatabase(1);
@@ -145,7 +145,7 @@ class AuditIT {
     }
 
     @Test
-    void withoutCoordinatorsOrDatabasesOneParagraphSaysWhatToDo(Sample sample) {
+    void connectionFailurePrintsOneLineWithTheFix(Sample sample) {
         var silent = AuditCommand.of(sample.stack()).runAt(ClosedPort.URL, OWNER);
         assertThat(silent.code()).isEqualTo(1);
         assertThat(silent.err().lines()).singleElement().asString().contains("No coordinator answers", "Start one");
@@ -155,7 +155,7 @@ class AuditIT {
         assertThat(stranger.err().lines()).singleElement().asString().contains("--user", "PGPASSWORD");
     }
 
-    /** A transfer that every branch has acknowledged. */
+    /** Runs a transfer, waits until every branch has acknowledged it, and returns its transaction id. */
     private static String committed(Sample sample, int account) {
         var answer = sample.transferUntilFinal(
                 "bank-a/" + account, "bank-b/" + account, "0.01", "audit-" + account + "-" + System.nanoTime());

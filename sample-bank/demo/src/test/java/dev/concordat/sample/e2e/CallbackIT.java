@@ -9,7 +9,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class CallbackIT {
 
     @Test
-    void workThatComesAfterTheAbortIsRefused(Sample sample) {
+    void banksRejectWorkThatArrivesAfterTheAbort(Sample sample) {
         long before = sample.books().balance(0, 41);
         RawInitiator initiator = new RawInitiator(sample);
         assertThat(initiator.abortAt(0).status()).isEqualTo(200);
@@ -24,7 +24,7 @@ class CallbackIT {
     }
 
     @Test
-    void commitAskedAgainOnAnotherNodeGivesTheSameAnswer(Sample sample) {
+    void commitRepeatedOnAnotherNodeReturnsTheSameDecision(Sample sample) {
         long before = sample.books().balance(0, 42);
         RawInitiator initiator = new RawInitiator(sample);
         assertThat(initiator.debitAtBankA(42, "10.00").status()).isEqualTo(204);
@@ -63,7 +63,7 @@ class CallbackIT {
     }
 
     @Test
-    void abortIsRememberedByTheBankAndItsRepetitionIsDone(Sample sample) {
+    void bankRemembersAbortAndAcknowledgesRepeatedAbort(Sample sample) {
         long before = sample.books().balance(0, 44);
         RawInitiator initiator = new RawInitiator(sample);
         initiator.debitAtBankA(44, "10.00");

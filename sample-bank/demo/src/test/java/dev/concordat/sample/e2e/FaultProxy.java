@@ -19,8 +19,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 
 /**
- * Stands between two processes and passes HTTP on, until a {@link Trap} catches an exchange: then the test can do its
- * deed, and say whether the exchange goes on or the connection breaks. Thread-safe.
+ * An HTTP proxy between two processes that injects faults. When a {@link Trap} catches an exchange, the test can act
+ * and then either release the exchange or break the connection. Thread-safe.
  */
 final class FaultProxy implements AutoCloseable {
 
@@ -44,17 +44,20 @@ final class FaultProxy implements AutoCloseable {
         server.start();
     }
 
-    /** Catches the next request whose path ends so, before it is passed on. */
+    /** Catches the next request whose path has this suffix, before it is forwarded. */
     Trap catchRequest(String pathEnd) {
         return set(new Trap(pathEnd, Trap.Point.REQUEST));
     }
 
-    /** Catches the answer to the next request whose path ends so: what was asked for is done, nobody knows. */
+    /**
+     * Catches the response to the next request whose path has this suffix. The request has then been processed, but the
+     * caller does not know it.
+     */
     Trap catchAnswer(String pathEnd) {
         return set(new Trap(pathEnd, Trap.Point.ANSWER));
     }
 
-    /** Method and path of each request since the last {@link #forget}. */
+    /** Returns the method and path of each request since the last {@link #forget}. */
     List<String> seen() {
         return List.copyOf(seen);
     }
@@ -63,7 +66,7 @@ final class FaultProxy implements AutoCloseable {
         seen.clear();
     }
 
-    /** Removes all traps; what is caught goes on. */
+    /** Removes all traps and releases the exchanges that they hold. */
     void clear() {
         traps.forEach(Trap::letGo);
         traps.clear();
@@ -102,7 +105,7 @@ final class FaultProxy implements AutoCloseable {
                 exchange.getResponseBody().write(answer.body());
             }
         } catch (IOException e) {
-            // The process behind is gone: its caller sees a broken connection, as it would without a proxy.
+            // The target process is down. The caller sees a broken connection, as it would without a proxy.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

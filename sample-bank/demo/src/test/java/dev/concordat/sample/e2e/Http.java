@@ -10,7 +10,7 @@ import java.util.Map;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Plain HTTP with JSON, as any client has it. Thread-safe. */
+/** A plain HTTP client for JSON requests. Thread-safe. */
 final class Http {
 
     private final JsonMapper json = new JsonMapper();
@@ -20,16 +20,16 @@ final class Http {
             .build();
 
     /**
-     * An answer.
+     * An HTTP response.
      *
      * @param status HTTP status
-     * @param text body as it came
-     * @param json body as JSON; an empty object if it is none
-     * @param contentType of the body
+     * @param text the raw body
+     * @param json the parsed body; an empty object if it is not JSON
+     * @param contentType content type of the body
      */
     record Answer(int status, String text, JsonNode json, String contentType) {
 
-        /** What the problem's type ends in. */
+        /** Returns the last segment of the problem's type. */
         String slug() {
             String type = json.path("type").asString("");
             return type.substring(Math.max(type.lastIndexOf(':'), type.lastIndexOf('/')) + 1);

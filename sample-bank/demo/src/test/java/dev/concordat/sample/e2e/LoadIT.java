@@ -13,9 +13,9 @@ class LoadIT {
     private static final long SEED = Long.getLong("concordat.seed", 20_261_121L);
 
     @Test
-    void everyAcknowledgedTransferIsInTheBooksAndNoOtherAlthoughTheLeaderDies(Sample sample) {
+    void recordsExactlyTheAcknowledgedTransfersWhenTheLeaderDies(Sample sample) {
         System.out.println("replay with -Dconcordat.seed=" + SEED);
-        // What another test was told may not be in the books yet.
+        // A transfer that was acknowledged in another test may not be committed in the databases yet.
         sample.assertSettled();
         var recordedBefore = sample.books().recorded();
         Load load = new Load(sample.stack().transfer().url(), SEED);

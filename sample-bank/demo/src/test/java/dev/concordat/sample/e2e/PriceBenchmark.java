@@ -24,9 +24,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
- * Figures, not a test of the build: what a debit at one bank and a credit at another cost when they are a global transaction,
- * and when nothing keeps them together. The same two services, warm ({@code -Dfigures.warm} transfers each), in turns of
- * {@code -Dfigures.transfers}, as many pairs of them as {@code -Dfigures.pairs} says, with each of {@code -Dfigures.clients} at once.
+ * Measures the cost of a debit at one bank and a credit at another, with and without a global transaction. It is a
+ * benchmark and does not run in the regular build.
+ *
+ * <p>Both variants use the same two services and are warmed up with {@code -Dfigures.warm} transfers each. They then
+ * alternate in rounds of {@code -Dfigures.transfers} transfers, with {@code -Dfigures.pairs} pairs of rounds for each
+ * number of concurrent clients in {@code -Dfigures.clients}.
  */
 @EnabledIfSystemProperty(named = "figures.pairs", matches = "\\d+")
 class PriceBenchmark {
@@ -44,11 +47,11 @@ class PriceBenchmark {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-    /** One turn; CPU in microseconds for a transfer. */
+    /** The result of one round. CPU times are in microseconds per transfer. */
     private record Turn(double perSecond, double p50, double banks, double database, double coordinator) {}
 
     @Test
-    void withAndWithoutAtomicity() throws IOException {
+    void measuresTransfersWithAndWithoutAtomicity() throws IOException {
         try (Stack whole = stack(Map.of());
                 Stack loose = stack(Map.of(
                         "bank-a", List.of("--concordat.enabled=false"),
@@ -111,7 +114,7 @@ class PriceBenchmark {
         for (int i = 0; i < callers; i++) {
             int client = i;
             clients.add(Thread.ofVirtual().start(() -> {
-                // Each has accounts of its own, and comes back to one only after the others.
+                // Each client starts at its own account, and reuses an account only after cycling through its others.
                 for (int account = client; left.getAndDecrement() > 0; account = (account + callers) % ACCOUNTS) {
                     long begin = System.nanoTime();
                     transfer(stack, 1 + account, atomic);
@@ -172,7 +175,7 @@ class PriceBenchmark {
         }
     }
 
-    /** Microseconds that these processes have used so far. */
+    /** Returns the CPU time that these processes have used so far, in microseconds. */
     private static double cpu(Stream<Long> pids) {
         return pids.flatMap(pid -> ProcessHandle.of(pid).stream())
                         .flatMap(process -> process.info().totalCpuDuration().stream())

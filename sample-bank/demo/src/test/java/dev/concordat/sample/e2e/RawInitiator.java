@@ -5,7 +5,7 @@ import java.net.URI;
 import java.security.SecureRandom;
 import java.util.Map;
 
-/** An initiator without the starter, as it could be written in any language: nothing but HTTP. */
+/** An initiator that uses plain HTTP instead of the starter, as one written in another language would. */
 final class RawInitiator {
 
     private static final String ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -32,20 +32,20 @@ final class RawInitiator {
         return book(sample.stack().bankB().url(), "2", account, amount);
     }
 
-    /** Asks that node to commit both branches. */
+    /** Sends a commit request with both branches to the given node. */
     Http.Answer commitAt(int node) {
         return sample.http().post(path(node, "commit"), """
                 {"branches":[{"branch":"1","participant":"bank-a","vote":"prepared"},
                              {"branch":"2","participant":"bank-b","vote":"prepared"}]}""");
     }
 
-    /** Asks that node to abort, naming both branches. */
+    /** Sends an abort request with both branches to the given node. */
     Http.Answer abortAt(int node) {
         return sample.http().post(path(node, "abort"), """
                 {"branches":[{"branch":"1","participant":"bank-a"},{"branch":"2","participant":"bank-b"}]}""");
     }
 
-    /** What the coordinators send to bank-a about branch 1. */
+    /** Sends bank-a the callback that a coordinator would send for branch 1. */
     Http.Answer callBankA(String order) {
         return sample.http()
                 .post(
@@ -54,7 +54,7 @@ final class RawInitiator {
                                 .formatted(Sample.CLUSTER, transaction));
     }
 
-    /** The one result in an answer to a callback. */
+    /** Returns the only result in a callback response. */
     static String result(Http.Answer answer) {
         return answer.json().path("results").path(0).path("result").asString("");
     }

@@ -27,16 +27,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All coordinators are lost and one is made from a backup, while the services go on under load. */
+/** Tests that a coordinator can be restored from a backup after all were lost, while the services stay under load. */
 @Tag("long")
 class RestoreIT {
 
     private static final int CLIENTS = 4;
-    /** Those above are left alone, so that nothing that was lost holds them. */
+    /** The load avoids accounts with higher numbers, so that no lost transaction locks them. */
     private static final int BUSY_ACCOUNTS = 90;
 
     private static final Duration START = Duration.ofMinutes(3);
-    /** That much of the window is to be left when the restored node answers. */
+    /** The part of the {@code lost-until} window that should remain when the restored node first responds. */
     private static final Duration REST = Duration.ofSeconds(10);
 
     @TempDir
@@ -47,9 +47,9 @@ class RestoreIT {
     private final AtomicInteger number = new AtomicInteger();
 
     @Test
-    void nothingThatBeginsAfterwardsHoldsASlotAndAllIsServedAgain() throws IOException {
+    void transfersResumeAfterRestoreAndNewOnesDoNotStayPrepared() throws IOException {
         Path repository = Path.of(System.getProperty("concordat.repository", "../.."));
-        // Silence alone must not be what keeps the services from beginning more.
+        // The services must not stop beginning transactions merely because max-silence has passed.
         List<String> patient = List.of("--concordat.participant.max-silence=10m");
         StackPlan plan = new StackPlan(
                 repository,
@@ -112,7 +112,10 @@ class RestoreIT {
         whatWasLostIsListed(stack);
     }
 
-    /** With the SQL that ends it: of what began while nobody could decide, there is always something. */
+    /**
+     * Checks that the command lists each lost transaction with the SQL that completes it. Some always exist, because
+     * transactions began while no coordinator could decide.
+     */
     private static void whatWasLostIsListed(Stack stack) {
         List<String> prepared = stack.books().prepared();
         var lost = AuditCommand.of(stack).lost("concordat");
@@ -123,7 +126,7 @@ class RestoreIT {
                 .contains(" PREPARED '" + gid.substring(gid.indexOf(' ') + 1) + "';"));
     }
 
-    /** Its name begins with the database's. */
+    /** Extracts the transaction id from a gid that is prefixed with the database name. */
     private static TransactionId transaction(String gid) {
         return new TransactionId(gid.split(":", -1)[3]);
     }

@@ -24,13 +24,16 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
-/** The running sample, with a proxy in front of bank-b and of each coordinator as the transfer service sees it. */
+/**
+ * The running sample application, with one proxy in front of bank-b and one between the transfer service and each
+ * coordinator.
+ */
 final class Sample implements AutoCloseable {
 
     /** Long enough for an election and a restart on a busy machine. */
     static final Duration LIMIT = Duration.ofSeconds(60);
 
-    /** Cluster id of coordinators and participants, where nothing else is said. */
+    /** The default cluster id of coordinators and participants. */
     static final String CLUSTER = "concordat";
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(6);
@@ -56,7 +59,7 @@ final class Sample implements AutoCloseable {
         String urls =
                 coordinators.stream().map(port -> "http://127.0.0.1:" + port).collect(Collectors.joining(","));
         Map<String, List<String>> extra = Map.of(
-                // It receives callbacks, through the proxy; the other services poll.
+                // bank-b receives callbacks through the proxy; the other services poll.
                 "bank-b",
                 List.of(
                         "--concordat.participant.delivery=callback",
@@ -64,7 +67,7 @@ final class Sample implements AutoCloseable {
                 "transfer",
                 List.of(
                         "--concordat.coordinator.urls=" + urls,
-                        // Requests are counted, and caught for longer than a node may keep silent.
+                        // Tests count requests and hold them for longer than the default hedging delay.
                         "--concordat.coordinator.hedge-after=1m",
                         "--transfer.banks.bank-b=http://127.0.0.1:" + bankB,
                         "--transfer.timeout=" + TRANSFER_TIMEOUT,
@@ -98,12 +101,12 @@ final class Sample implements AutoCloseable {
         return stack.books();
     }
 
-    /** Between bank-b on one side, coordinators and transfer service on the other. */
+    /** Returns the proxy through which the coordinators and the transfer service reach bank-b. */
     FaultProxy bankB() {
         return bankB;
     }
 
-    /** Sets the same trap between the transfer service and whichever coordinator it asks first. */
+    /** Sets the same trap in front of every coordinator, to catch the transfer service's first commit request. */
     AnyTrap catchCommit(Trap.Point point) {
         return new AnyTrap(coordinators.stream()
                 .map(proxy ->
@@ -111,7 +114,7 @@ final class Sample implements AutoCloseable {
                 .toList());
     }
 
-    /** What the transfer service has asked any coordinator about that transaction, in short. */
+    /** Returns the transfer service's requests to any coordinator about this transaction, with shortened paths. */
     List<String> requestsToCoordinators(String transaction) {
         return coordinators.stream()
                 .flatMap(proxy -> proxy.seen().stream())
@@ -120,7 +123,7 @@ final class Sample implements AutoCloseable {
                 .toList();
     }
 
-    /** Answer of the transfer service. */
+    /** Requests a transfer and returns the transfer service's response. */
     Http.Answer transfer(String from, String to, String amount, String key) {
         String body = "{\"from\":\"%s\",\"to\":\"%s\",\"amount\":\"%s\"}".formatted(from, to, amount);
         return http.post(stack.transfer().url().resolve("/transfers"), body, Map.of("Idempotency-Key", key));
@@ -131,7 +134,7 @@ final class Sample implements AutoCloseable {
                 .start(task));
     }
 
-    /** Asks again with the same key until the answer is final. */
+    /** Retries with the same idempotency key until the response is final. */
     Http.Answer transferUntilFinal(String from, String to, String amount, String key) {
         return await().atMost(LIMIT)
                 .pollInterval(Duration.ofMillis(250))
@@ -151,12 +154,12 @@ final class Sample implements AutoCloseable {
         return stack.coordinators().get(index).url().resolve(path);
     }
 
-    /** A transaction that a test makes itself, so that the transfer service has no record of it. */
+    /** Marks a transaction that a test created directly, so that the transfer service has no record of it. */
     void hasNoRecord(String transaction) {
         withoutRecord.add(transaction);
     }
 
-    /** Starts again what is dead, and waits until it is ready. */
+    /** Restarts dead processes and waits until they are ready. */
     void revive() {
         bankB.clear();
         coordinators.forEach(FaultProxy::clear);
@@ -166,13 +169,13 @@ final class Sample implements AutoCloseable {
         dead.forEach(JavaProcess::awaitReady);
     }
 
-    /** Nothing is in doubt any more, no money was made or lost, and each transaction is there in full or not at all. */
+    /** Asserts that no branch is in doubt, that money is conserved, and that no transaction is partially applied. */
     void assertSettled() {
         await().atMost(LIMIT).untilAsserted(() -> assertThat(books().prepared()).isEmpty());
         assertThat(books().audit().without(withoutRecord).complaints()).isEmpty();
     }
 
-    /** All coordinators say this of the transaction, sooner or later. */
+    /** Asserts that every coordinator eventually reports this status for the transaction. */
     void assertOutcome(String transaction, String status) {
         for (int i = 0; i < coordinators.size(); i++) {
             URI view = coordinator(i, "/v1/transactions/" + transaction);

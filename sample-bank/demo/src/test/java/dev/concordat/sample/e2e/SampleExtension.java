@@ -5,7 +5,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/** Gives each test the one running sample of this JVM, and brings back afterwards what the test has killed. */
+/**
+ * Injects the JVM's shared {@link Sample} into each test, and afterwards restarts the processes that the test killed.
+ */
 final class SampleExtension implements ParameterResolver, AfterEachCallback {
 
     private static final ExtensionContext.Namespace NAMESPACE =
@@ -26,7 +28,7 @@ final class SampleExtension implements ParameterResolver, AfterEachCallback {
         sample(context).revive();
     }
 
-    /** Closed by the store at the end of all tests. */
+    /** JUnit's store closes the sample after the last test. */
     private static Sample sample(ExtensionContext context) {
         return context.getRoot().getStore(NAMESPACE).computeIfAbsent("sample", key -> Sample.start(), Sample.class);
     }

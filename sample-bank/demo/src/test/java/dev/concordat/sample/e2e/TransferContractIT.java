@@ -11,12 +11,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The sample bank by contract.md 5. */
+/** Tests the sample bank against its contract (contract.md 5). */
 @ExtendWith(SampleExtension.class)
 class TransferContractIT {
 
     @Test
-    void aTransferIsSeenAtBothBanks(Sample sample) {
+    void transferChangesTheBalancesAtBothBanks(Sample sample) {
         var answer = sample.transfer("bank-a/51", "bank-b/51", "10.00", "seen");
 
         assertThat(answer.status()).isEqualTo(201);
@@ -27,7 +27,7 @@ class TransferContractIT {
     }
 
     @Test
-    void aTransferWithinOneBankIsTwoBranchesThere(Sample sample) {
+    void transferWithinOneBankChangesBothBalances(Sample sample) {
         var answer = sample.transfer("bank-a/53", "bank-a/52", "0.01", "within");
 
         assertThat(answer.status()).isEqualTo(201);
@@ -37,7 +37,7 @@ class TransferContractIT {
     }
 
     @Test
-    void theSameKeyGivesTheSameAnswerAndMovesNothingAgain(Sample sample) {
+    void repeatedKeyReturnsTheSameResponseAndMovesMoneyOnce(Sample sample) {
         var first = sample.transfer("bank-a/54", "bank-b/54", "10.00", "repeated");
         var second = sample.transfer("bank-a/54", "bank-b/54", "10.00", "repeated");
 
@@ -48,7 +48,7 @@ class TransferContractIT {
     }
 
     @Test
-    void theSameKeyWithAnotherBodyIsRefused(Sample sample) {
+    void rejectsRepeatedKeyWithADifferentBody(Sample sample) {
         sample.transfer("bank-a/55", "bank-b/55", "10.00", "other-body");
 
         assertThat(sample.transfer("bank-a/55", "bank-b/55", "11.00", "other-body")
@@ -57,7 +57,7 @@ class TransferContractIT {
     }
 
     @Test
-    void theSameKeyIsInProgressWhileTheFirstStillRuns(Sample sample) {
+    void repeatedKeyReturns409WhileTheFirstRequestRuns(Sample sample) {
         Trap vote = sample.bankB().catchAnswer("/accounts/56/entries");
         var first = sample.transferMeanwhile("bank-a/56", "bank-b/56", "10.00", "busy");
         vote.awaitCaught();
@@ -85,7 +85,7 @@ class TransferContractIT {
         "bank-a/57, bank-b/57, much, 422, amount-invalid",
         "bank-a/57, bank-b/57, 99999999999999999999, 422, amount-invalid"
     })
-    void aRefusalIsAProblemAndIsRepeated(
+    void rejectedTransferReturnsTheSameProblemOnRetry(
             String from, String to, String amount, int status, String slug, Sample sample) {
         String key = "refused " + from + to + amount;
         var first = sample.transfer(from, to, amount, key);
@@ -113,7 +113,7 @@ class TransferContractIT {
                 "{",
                 ""
             })
-    void whatIsNotATransferIsAnInvalidRequest(String body, Sample sample) {
+    void malformedBodyReturnsInvalidRequest(String body, Sample sample) {
         var answer = sample.http().post(sample.stack().transfer().url().resolve("/transfers"), body);
 
         assertThat(answer.status()).isEqualTo(400);
@@ -122,7 +122,7 @@ class TransferContractIT {
     }
 
     @Test
-    void withoutAKeyEachRequestIsATransferOfItsOwn(Sample sample) {
+    void eachRequestWithoutAKeyIsASeparateTransfer(Sample sample) {
         String body = "{\"from\":\"bank-a/59\",\"to\":\"bank-b/59\",\"amount\":\"10\"}";
         URI transfers = sample.stack().transfer().url().resolve("/transfers");
 
@@ -133,7 +133,7 @@ class TransferContractIT {
     }
 
     @Test
-    void theAuditSeesThatMoneyIsConserved(Sample sample) {
+    void auditReportsThatMoneyIsConserved(Sample sample) {
         sample.assertSettled();
         URI audit = sample.stack().transfer().url().resolve("/audit");
 

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Catches one exchange in a {@link FaultProxy} and holds it until the test has decided. Thread-safe. */
+/** Catches one exchange in a {@link FaultProxy} and holds it until the test releases or breaks it. Thread-safe. */
 final class Trap {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
@@ -25,11 +25,11 @@ final class Trap {
         this.point = point;
     }
 
-    /** Where an exchange is caught. */
+    /** The point at which an exchange is caught. */
     enum Point {
-        /** Before it is passed on. */
+        /** Before the request is forwarded. */
         REQUEST,
-        /** After the answer has come, before it is given back. */
+        /** After the response has arrived, before it is returned to the caller. */
         ANSWER
     }
 
@@ -44,22 +44,22 @@ final class Trap {
         }
     }
 
-    /** The exchange goes on as if nothing had been. */
+    /** Releases the exchange unchanged. */
     void letGo() {
         goesOn.complete(true);
     }
 
-    /** The connection breaks. */
+    /** Breaks the connection. */
     void cut() {
         goesOn.complete(false);
     }
 
-    /** The path of what is held here, if anything is. */
+    /** Returns the path of the caught exchange, if there is one. */
     Optional<String> caught() {
         return caught.isDone() ? Optional.of(caught.join()) : Optional.empty();
     }
 
-    /** Catches nothing that has not been caught yet. */
+    /** Stops catching exchanges. One that is already caught stays held. */
     void disarm() {
         taken.set(true);
     }
@@ -73,7 +73,7 @@ final class Trap {
         return false;
     }
 
-    /** Whether the exchange may pass this point; blocks where it is caught. */
+    /** Returns whether the exchange may continue past this point. Blocks if this is the trap's point. */
     boolean pass(Point reached) {
         if (reached != point) {
             return true;

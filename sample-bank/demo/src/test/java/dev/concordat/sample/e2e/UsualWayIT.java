@@ -10,13 +10,16 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The usual way: after the last business call, one request to a coordinator; and nothing is delivered before its answer (R1). */
+/**
+ * Tests the common commit path: one request to a coordinator follows the last business call, and nothing is delivered
+ * before the decision (R1).
+ */
 @ExtendWith(SampleExtension.class)
 class UsualWayIT {
 
     @Test
-    void aTransferCostsOneRequestToOneCoordinatorAndOnePrepareForEachBranch(Sample sample) {
-        // What has never run may take so long that the caller asks once more whether it is carried out.
+    void transferNeedsOneCoordinatorRequestAndOnePreparePerBranch(Sample sample) {
+        // Warm-up: the first transfer can be so slow that the caller sends a second request to check its completion.
         sample.transferMeanwhile("bank-a/61", "bank-b/61", "10.00", "first").join();
         AnyTrap commit = sample.catchCommit(Trap.Point.REQUEST);
         var transfer = sample.transferMeanwhile("bank-a/61", "bank-b/61", "10.00", "counted");
@@ -33,20 +36,20 @@ class UsualWayIT {
         assertThat(sample.requestsToCoordinators(transaction)).containsExactly("POST /commit");
     }
 
-    /** With an option or an agent that does not suit it, Java leaves the cache without a word, and starts take twice as much. */
+    /** The JVM silently ignores the AOT cache if an option or agent is incompatible, which doubles the startup cost. */
     @Test
     @EnabledOnOs(OS.LINUX)
     @EnabledIfSystemProperty(named = "quick.start", matches = "true")
-    void allProcessesHaveStartedWithTheirCache(Sample sample) {
+    void allProcessesUseTheirAotCache(Sample sample) {
         assertThat(sample.stack().processes())
                 .allSatisfy(process -> assertThat(Path.of("/proc", Long.toString(process.pid()), "maps"))
                         .content()
                         .contains("practice.aot"));
     }
 
-    /** What the alert rules of coordinator/deploy/monitoring look at. */
+    /** The alert rules in coordinator/deploy/monitoring use these metrics. */
     @Test
-    void aBankShowsItsSlotsForPreparedTransactions(Sample sample) {
+    void bankExportsPreparedTransactionMetrics(Sample sample) {
         await().atMost(Sample.LIMIT).untilAsserted(() -> assertThat(sample.http()
                         .get(sample.stack().bankA().url().resolve("/actuator/prometheus"))
                         .text())

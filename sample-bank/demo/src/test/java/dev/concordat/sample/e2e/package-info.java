@@ -1,6 +1,6 @@
 /**
- * End-to-end tests: real processes, real databases, real kills. Faults come from outside (signals, and proxies between
- * the processes); the processes themselves are those of production.
+ * End-to-end tests that run the production processes against real databases. Faults are injected from outside, with
+ * signals and with proxies between the processes.
  */
 @NullMarked
 package dev.concordat.sample.e2e;

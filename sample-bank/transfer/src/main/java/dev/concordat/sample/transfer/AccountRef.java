@@ -6,11 +6,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * An account at a bank, written {@code bank-a/7}. The order is the one in which transfers touch accounts, so that two
- * of them never wait for each other.
+ * A reference to an account at a bank, written {@code bank-a/7}. Transfers update accounts in this type's natural
+ * order, so two transfers cannot deadlock.
  *
  * @param bank the bank's participant name
- * @param number of the account there
+ * @param number the account number at that bank
  */
 record AccountRef(String bank, int number) implements Comparable<AccountRef> {
 
@@ -18,7 +18,7 @@ record AccountRef(String bank, int number) implements Comparable<AccountRef> {
     private static final Comparator<AccountRef> ORDER =
             Comparator.comparing(AccountRef::bank).thenComparingInt(AccountRef::number);
 
-    /** Empty if the text cannot be the name of any account. */
+    /** Parses a reference; empty if the text is not a well-formed account name. */
     static Optional<AccountRef> parse(String text) {
         Matcher matcher = TEXT.matcher(text);
         return matcher.matches()

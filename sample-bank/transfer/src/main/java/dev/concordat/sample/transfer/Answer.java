@@ -4,10 +4,10 @@ import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
 
 /**
- * What a client gets, byte for byte the same each time it asks under one key.
+ * The response to a transfer request. Retries with the same idempotency key receive it byte for byte.
  *
  * @param status HTTP status
- * @param body JSON
+ * @param body JSON body
  */
 record Answer(int status, String body) {
 
@@ -17,12 +17,12 @@ record Answer(int status, String body) {
         return (status == 503 ? response.header("Retry-After", "1") : response).body(body);
     }
 
-    /** Whether nothing was moved, as far as is known. */
+    /** Whether this is an error response, which means that no money is known to have moved. */
     boolean isRefusal() {
         return status >= 400;
     }
 
-    /** Whether asking again can never give another answer, so that it may be kept. */
+    /** Whether a retry can never produce a different response, so that this one may be stored. */
     boolean isFinal() {
         return status < 500;
     }

@@ -4,7 +4,7 @@ import dev.concordat.sample.Problem;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes answers. */
+/** Creates the JSON responses to transfer requests. */
 @Component
 class Answers {
 
@@ -23,10 +23,10 @@ class Answers {
     }
 
     /**
-     * Body of a transfer that was done.
+     * The response body of a committed transfer.
      *
-     * @param transaction the global transaction
-     * @param status as the coordinators call it
+     * @param transaction id of the global transaction
+     * @param status the transaction's status, as the coordinators name it
      */
     record Committed(String transaction, String status) {}
 }

@@ -3,7 +3,7 @@ package dev.concordat.sample.transfer;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Shows that no money was made or lost. */
+/** Serves the audit, which shows that no money was created or lost. */
 @RestController
 class AuditController {
 

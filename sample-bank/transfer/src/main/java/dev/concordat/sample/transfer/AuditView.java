@@ -3,12 +3,12 @@ package dev.concordat.sample.transfer;
 import dev.concordat.sample.Money;
 
 /**
- * What an audit over all banks found.
+ * The result of an audit across all banks.
  *
- * @param total money on all accounts
- * @param initialTotal money on all accounts at first
- * @param conserved whether the two are equal
- * @param prepared transactions in any of our databases that wait for their outcome
- * @param transfers how many were done
+ * @param total sum of the current balances
+ * @param initialTotal sum of the opening balances
+ * @param conserved whether the two sums are equal
+ * @param prepared number of prepared transactions in all the sample's databases
+ * @param transfers number of committed transfers
  */
 record AuditView(Money total, Money initialTotal, boolean conserved, long prepared, long transfers) {}

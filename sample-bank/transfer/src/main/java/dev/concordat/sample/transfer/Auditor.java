@@ -14,8 +14,9 @@ import org.springframework.stereotype.Service;
 import org.springframework.web.client.RestClientException;
 
 /**
- * Adds up all banks. A plain reader can see one half of a transfer before the other, so the sums are taken under share
- * locks, in a global transaction of their own; where an account stays locked (a transfer in doubt), without.
+ * Sums the balances of all banks. A plain read can see one half of a transfer before the other, so the sums are read
+ * under share locks in their own global transaction. If an account stays locked by a transfer in doubt, they are read
+ * without locks.
  */
 @Service
 class Auditor {
@@ -39,9 +40,9 @@ class Auditor {
     }
 
     /**
-     * The audit of this moment.
+     * Audits the current state.
      *
-     * @throws ProblemException if a bank cannot be asked
+     * @throws ProblemException if a bank is unreachable
      */
     AuditView audit() {
         AtomicReference<String> own = new AtomicReference<>(NONE);
@@ -63,7 +64,7 @@ class Auditor {
         }
     }
 
-    /** Without the branches of the audit itself, which may still be on their way to their end. */
+    /** Counts prepared transactions, except the audit's own branches, which may still be completing. */
     private long prepared(String own) {
         return transfers.countPrepared()
                 + unlocked(own).stream()

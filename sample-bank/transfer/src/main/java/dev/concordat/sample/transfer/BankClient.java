@@ -7,33 +7,33 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.service.annotation.GetExchange;
 import org.springframework.web.service.annotation.PostExchange;
 
-/** A bank, as this service calls it. */
+/** HTTP client interface for a bank. */
 interface BankClient {
 
-    /** Books an amount, negative for a debit, as a branch of the present global transaction. */
+    /** Posts an amount, negative for a debit, as a branch of the current global transaction. */
     @PostExchange("/accounts/{number}/entries")
     void book(@PathVariable int number, @RequestBody Entry entry);
 
     /**
-     * Sums over all accounts; locked, within a global transaction, they are of one moment over all banks. The
-     * transaction {@code except} is not counted as prepared.
+     * Returns the totals of all accounts. If {@code locked} and within a global transaction, they are consistent across
+     * all banks. The transaction {@code except} is not counted as prepared.
      */
     @GetExchange("/audit")
     BankAudit audit(@RequestParam boolean locked, @RequestParam String except);
 
     /**
-     * A change of a balance.
+     * The request body for a balance change.
      *
-     * @param amount to be added
+     * @param amount the amount to add
      */
     record Entry(Money amount) {}
 
     /**
-     * Sums of one bank, money as text.
+     * The totals of one bank, with amounts as text.
      *
-     * @param total what is on all accounts
-     * @param initialTotal what was on them at first
-     * @param prepared transactions that wait for their outcome
+     * @param total sum of the current balances
+     * @param initialTotal sum of the opening balances
+     * @param prepared number of prepared transactions
      */
     record BankAudit(String total, String initialTotal, long prepared) {}
 }

@@ -11,7 +11,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.support.RestClientAdapter;
 import org.springframework.web.service.invoker.HttpServiceProxyFactory;
 
-/** Makes the clients of the banks from Boot's builder, which carries the global transaction along. */
+/** Creates the bank clients from Spring Boot's {@code RestClient.Builder}, which propagates the global transaction. */
 @Configuration(proxyBeanMethods = false)
 class BankConfiguration {
 
@@ -30,7 +30,7 @@ class BankConfiguration {
         return new Banks(clients);
     }
 
-    /** Wide enough for a burst; no retries by themselves, because a branch is done once or not at all. */
+    /** Sizes the pool for bursts and disables automatic retries, because a branch must run at most once. */
     @Bean
     ClientHttpRequestFactoryBuilderCustomizer<HttpComponentsClientHttpRequestFactoryBuilder> wideConnectionPool() {
         return builder -> builder.withConnectionManagerCustomizer(

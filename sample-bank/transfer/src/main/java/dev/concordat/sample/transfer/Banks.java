@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The banks by name, in a fixed order. */
+/** The bank clients, sorted by bank name. */
 final class Banks {
 
     private final SortedMap<String, BankClient> clients;
@@ -23,7 +23,7 @@ final class Banks {
         return clients.values();
     }
 
-    /** The bank of that name, which must be one of {@link #names()}. */
+    /** Returns the client for the account's bank, which must be one of {@link #names()}. */
     BankClient of(AccountRef account) {
         BankClient client = clients.get(account.bank());
         if (client == null) {

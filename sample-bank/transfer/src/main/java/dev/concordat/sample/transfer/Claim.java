@@ -1,26 +1,26 @@
 package dev.concordat.sample.transfer;
 
-/** What came of claiming an idempotency key. */
+/** The result of claiming an idempotency key. */
 sealed interface Claim {
 
     /**
-     * The caller is to do the work, and to keep its answer under this claim.
+     * The caller owns the key, and must process the request and store its response under this claim.
      *
-     * @param key the client's text
-     * @param attempt fences out earlier attempts
+     * @param key the client's idempotency key
+     * @param attempt number of this attempt, which fences out earlier ones
      */
     record Owned(String key, int attempt) implements Claim {}
 
     /**
-     * The work has its answer already.
+     * The request already has a stored response.
      *
-     * @param answer to be given again
+     * @param answer the response to return again
      */
     record Answered(Answer answer) implements Claim {}
 
-    /** Another attempt is at work, or its outcome is open. */
+    /** Another attempt is in progress, or its outcome is not yet known. */
     record Busy() implements Claim {}
 
-    /** The key stands for another request. */
+    /** The key was already used for a different request. */
     record Reused() implements Claim {}
 }

@@ -5,14 +5,14 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.data.annotation.Id;
 
 /**
- * What is known about a key that a client made up.
+ * The stored state of an idempotency key.
  *
- * @param key the client's text
- * @param request what was asked under it
- * @param attempt counts those who tried to answer; only the last may
+ * @param key the key that the client chose
+ * @param request canonical form of the request that was sent with the key
+ * @param attempt number of the latest attempt, the only one that may store a response
  * @param leasedUntil when another attempt may take over
- * @param status of the answer; absent until there is one
- * @param body of the answer; absent until there is one
+ * @param status HTTP status of the response; absent until one is stored
+ * @param body body of the response; absent until one is stored
  */
 record IdempotencyKey(
         @Id String key,

@@ -4,17 +4,17 @@ import org.springframework.data.jdbc.repository.query.Modifying;
 import org.springframework.data.jdbc.repository.query.Query;
 import org.springframework.data.repository.Repository;
 
-/** The keys that clients have used. Time is the database's, so that instances of this service agree. */
+/** Repository of idempotency keys. Leases use the database's clock, so that all instances of this service agree. */
 interface IdempotencyKeyRepository extends Repository<IdempotencyKey, String> {
 
     /**
-     * What is known now. Waits, up to {@code lock_timeout}, for an answer that is prepared: once a client has seen it, it
-     * must see it again.
+     * Returns the key's current state. Waits up to {@code lock_timeout} for a response that is prepared, because a
+     * client that has received a response must receive the same one again.
      */
     @Query("select * from idempotency_key where key = :key for share")
     IdempotencyKey findLocked(String key);
 
-    /** Whether the key was new. */
+    /** Inserts the key and returns whether it was new. */
     @Modifying
     @Query("""
             insert into idempotency_key (key, request, attempt, leased_until)
@@ -23,7 +23,7 @@ interface IdempotencyKeyRepository extends Repository<IdempotencyKey, String> {
             """)
     boolean open(String key, String request, long leaseSeconds);
 
-    /** Whether the attempt before is over its lease without an answer, and this one now owns the key. */
+    /** Takes over the key if the previous attempt's lease expired without a response, and returns whether it did. */
     @Modifying
     @Query("""
             update idempotency_key
@@ -32,7 +32,7 @@ interface IdempotencyKeyRepository extends Repository<IdempotencyKey, String> {
             """)
     boolean takeOver(String key, int attempt, long leaseSeconds);
 
-    /** Whether this attempt still owned the key; the answer is then kept. */
+    /** Stores the response if this attempt still owns the key, and returns whether it did. */
     @Modifying
     @Query("""
             update idempotency_key set status = :status, body = :body

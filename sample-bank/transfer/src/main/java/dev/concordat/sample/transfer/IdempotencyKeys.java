@@ -5,8 +5,8 @@ import org.springframework.stereotype.Service;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Lets each key be answered once. Safe over restarts and several instances: an attempt commits its answer together with
- * the money (a branch of the same transaction), and only while it still owns the key.
+ * Ensures that each idempotency key gets only one response. This holds across restarts and instances, because an
+ * attempt commits its response in the same global transaction as the money, and only while it still owns the key.
  */
 @Service
 class IdempotencyKeys {
@@ -21,17 +21,17 @@ class IdempotencyKeys {
         this.leaseSeconds = properties.lease().toSeconds();
     }
 
-    /** Claims the key, in a local transaction of its own. Must be called outside of a global transaction. */
+    /** Claims the key in its own local transaction. Must be called outside a global transaction. */
     Claim claim(String key, String request) {
         try {
             return local.execute(status -> tryClaim(key, request));
         } catch (PessimisticLockingFailureException e) {
-            // The answer of the attempt before is prepared, and its outcome still open.
+            // The previous attempt's response is prepared, and its outcome is not yet known.
             return new Claim.Busy();
         }
     }
 
-    /** Keeps an answer that moved no money. An attempt that has lost its key meanwhile keeps nothing. */
+    /** Stores the response to a request that moved no money. Does nothing if the attempt no longer owns the key. */
     void keep(Claim.Owned claim, Answer answer) {
         local.executeWithoutResult(status -> keys.answer(claim.key(), claim.attempt(), answer.status(), answer.body()));
     }

@@ -3,7 +3,7 @@ package dev.concordat.sample.transfer;
 import dev.concordat.sample.Problem;
 import org.springframework.http.HttpStatus;
 
-/** The refusals of the transfer service. */
+/** Creates the error responses of the transfer service. */
 final class Problems {
 
     private Problems() {}

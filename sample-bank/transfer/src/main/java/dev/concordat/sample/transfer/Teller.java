@@ -8,7 +8,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClientException;
 import org.springframework.web.client.RestClientResponseException;
 
-/** Books at the banks and turns what can go wrong there into our refusals, each of which aborts the transfer. */
+/** Posts entries at the banks and translates their failures into this service's problems, which abort the transfer. */
 @Component
 class Teller {
 
@@ -19,9 +19,9 @@ class Teller {
     }
 
     /**
-     * Books an amount, negative for a debit, as a branch of the present global transaction.
+     * Posts an amount, negative for a debit, as a branch of the current global transaction.
      *
-     * @throws ProblemException if the bank refuses or gives no usable answer
+     * @throws ProblemException if the bank rejects the entry or returns no usable response
      */
     void book(AccountRef account, Money amount) {
         try {

@@ -3,11 +3,11 @@ package dev.concordat.sample.transfer;
 import org.springframework.data.annotation.Id;
 
 /**
- * A transfer that was done: visible if and only if its global transaction is committed.
+ * The record of a completed transfer, visible if and only if its global transaction is committed.
  *
- * @param transactionId the global transaction
- * @param debited account taken from
- * @param credited account given to
- * @param amountCents how much
+ * @param transactionId id of the global transaction
+ * @param debited the source account
+ * @param credited the target account
+ * @param amountCents the amount transferred
  */
 record Transfer(@Id String transactionId, String debited, String credited, long amountCents) {}

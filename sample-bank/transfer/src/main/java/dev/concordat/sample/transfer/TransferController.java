@@ -9,7 +9,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The face of the transfer service. */
+/** The REST API of the transfer service. */
 @RestController
 class TransferController {
 

@@ -8,11 +8,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A transfer that makes sense: two different accounts, a positive amount.
+ * A validated transfer: two different accounts and a positive amount.
  *
- * @param from account to take from
- * @param to account to give to
- * @param amount how much
+ * @param from the account to debit
+ * @param to the account to credit
+ * @param amount the amount to transfer
  */
 record TransferOrder(AccountRef from, AccountRef to, Money amount) {
 
@@ -25,7 +25,7 @@ record TransferOrder(AccountRef from, AccountRef to, Money amount) {
         }
     }
 
-    /** Reads a request. */
+    /** Parses and validates a request. */
     static TransferOrder of(TransferRequest request, Set<String> banks) {
         Money amount = amount(request.amount());
         if (!amount.isPositive()) {
@@ -34,7 +34,7 @@ record TransferOrder(AccountRef from, AccountRef to, Money amount) {
         return new TransferOrder(account(request.from(), banks), account(request.to(), banks), amount);
     }
 
-    /** What to book where, in the order in which every transfer books, so that no two wait for each other. */
+    /** Returns the amount to post to each account, sorted by account so that two transfers cannot deadlock. */
     List<Map.Entry<AccountRef, Money>> entries() {
         var entries = new TreeMap<AccountRef, Money>();
         entries.put(from, amount.negated());

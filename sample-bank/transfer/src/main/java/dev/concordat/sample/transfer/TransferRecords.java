@@ -5,7 +5,7 @@ import org.springframework.data.jdbc.core.JdbcAggregateTemplate;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Writes what was done, and what is answered for it, as this service's own branch of the transfer. */
+/** Stores a transfer and its response as this service's own branch of the global transaction. */
 @Service
 class TransferRecords {
 
@@ -18,9 +18,10 @@ class TransferRecords {
     }
 
     /**
-     * One local transaction, to be called last in the global one: what is written becomes visible with the money.
+     * Writes both in one local transaction, so that they become visible together with the money. Call it last in the
+     * global transaction.
      *
-     * @param claim absent if the client gave no key
+     * @param claim absent if the client sent no key
      * @throws IllegalStateException if another attempt has taken over the key; the transfer must then abort
      */
     @Transactional

@@ -5,11 +5,11 @@ import dev.concordat.sample.ProblemException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a client sends. All fields are texts, checked for being there only.
+ * The body of a transfer request. All fields are strings, and only their presence is checked here.
  *
- * @param from account to take from
- * @param to account to give to
- * @param amount how much
+ * @param from the account to debit
+ * @param to the account to credit
+ * @param amount the amount to transfer
  */
 record TransferRequest(String from, String to, String amount) {
 
@@ -19,7 +19,7 @@ record TransferRequest(String from, String to, String amount) {
         this.amount = required("amount", amount);
     }
 
-    /** Equal for equal requests, whatever their white space; what an idempotency key remembers. */
+    /** Returns the form that is stored with an idempotency key. It does not depend on the JSON's white space. */
     String canonical() {
         return from.length() + ":" + from + to.length() + ":" + to + amount;
     }

@@ -13,7 +13,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Service;
 
-/** Does transfers: debit, credit and our own record in one global transaction. Thread-safe. */
+/** Executes transfers: the debit, the credit and this service's record form one global transaction. Thread-safe. */
 @Service
 class Transfers {
 
@@ -37,9 +37,10 @@ class Transfers {
     }
 
     /**
-     * Moves the money, or nothing.
+     * Moves the money atomically.
      *
-     * @param claim under which the answer is kept together with the money; absent if the client gave no key
+     * @param claim the claim under which the response is committed together with the money; absent if the client sent
+     *     no key
      */
     Answer execute(TransferOrder order, Claim.@Nullable Owned claim) {
         var begun = new Begun();
@@ -70,7 +71,7 @@ class Transfers {
         return answer;
     }
 
-    /** Remembers the id for the answer to a transfer that ended in an exception. */
+    /** Holds the transaction id, so that the error response can include it if the transfer throws. */
     private static final class Begun {
         private @Nullable String id;
 

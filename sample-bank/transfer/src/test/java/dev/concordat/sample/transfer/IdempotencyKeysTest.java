@@ -54,33 +54,33 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void aNewKeyIsOwned() {
+    void claimOfANewKeyIsOwned() {
         assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Owned("k", 1));
     }
 
     @Test
-    void aKeyAtWorkIsBusy() {
+    void keyWithAnAttemptInProgressIsBusy() {
         keys(60).claim("k", "r");
 
         assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Busy());
     }
 
     @Test
-    void aKeyWithAnotherRequestIsReused() {
+    void keyWithADifferentRequestIsReportedAsReused() {
         keys(60).claim("k", "r");
 
         assertThat(keys(60).claim("k", "other")).isEqualTo(new Claim.Reused());
     }
 
     @Test
-    void anAnswerThatWasKeptIsGivenAgain() {
+    void storedResponseIsReturnedAgain() {
         keys(60).keep((Claim.Owned) keys(60).claim("k", "r"), DONE);
 
         assertThat(keys(60).claim("k", "r")).isEqualTo(new Claim.Answered(DONE));
     }
 
     @Test
-    void anAttemptOverItsLeaseIsTakenOverAndCanNoLongerAnswer() {
+    void expiredAttemptIsTakenOverAndCannotStoreAResponse() {
         var first = (Claim.Owned) keys(-1).claim("k", "r");
         var second = (Claim.Owned) keys(60).claim("k", "r");
         assertThat(second.attempt()).isEqualTo(2);
@@ -93,7 +93,7 @@ class IdempotencyKeysTest {
     }
 
     @Test
-    void aKeyWhoseAnswerIsPreparedIsBusy() throws SQLException {
+    void keyWithAnUncommittedResponseIsBusy() throws SQLException {
         keys(-1).claim("k", "r");
         try (Connection connection = DATABASE.connect();
                 Statement statement = connection.createStatement()) {

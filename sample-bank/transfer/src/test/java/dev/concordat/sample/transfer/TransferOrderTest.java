@@ -44,7 +44,7 @@ class TransferOrderTest {
         "bank-a/1, bank-b/1, -1, amount-invalid",
         "bank-a/1, bank-a/1, 1.234, amount-invalid"
     })
-    void whatMakesNoSenseIsRefused(String from, String to, String amount, String slug) {
+    void rejectsInvalidTransfers(String from, String to, String amount, String slug) {
         assertThatExceptionOfType(ProblemException.class)
                 .isThrownBy(() -> TransferOrder.of(new TransferRequest(from, to, amount), BANKS))
                 .satisfies(e -> assertThat(e.problem().slug()).isEqualTo(slug));

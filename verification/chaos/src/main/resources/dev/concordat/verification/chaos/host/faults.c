@@ -1,6 +1,7 @@
-/* Preloaded into a process: a wall clock and a disk that lie, as a file shared with the harness says (FaultControl).
-   CHAOS_CONTROL names that file, CHAOS_DISK the directory whose files are concerned.
-   Monotonic clocks are left alone. Waiting for a wall clock time inside pthread_cond_timedwait is, too. */
+/* A preloaded library that injects wall clock and disk faults, controlled by a file shared with the harness
+   (FaultControl).
+   CHAOS_CONTROL names that file, and CHAOS_DISK the directory whose files are affected.
+   Monotonic clocks are not affected, nor are wall clock deadlines inside pthread_cond_timedwait. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -18,7 +19,7 @@
 
 struct control {
     int64_t offset_nanos;
-    int64_t rate_millionths; /* beyond the usual rate: 500000 is one and a half */
+    int64_t rate_millionths; /* added to the normal rate: 500000 is 1.5 times as fast */
     int64_t rate_since_nanos;
     int64_t flush_millis;
     int64_t flush_errno;
@@ -95,7 +96,7 @@ static int concerned(int file) {
     return strncmp(path, disk, strlen(disk)) == 0;
 }
 
-/* 0, or the error that is to be reported instead of flushing; -1 to report success instead. */
+/* Returns 0 to flush normally, an errno to fail instead of flushing, or -1 to report success without flushing. */
 static int flush_trouble(int file) {
     int64_t millis = control->flush_millis, error = control->flush_errno;
     int before = errno;

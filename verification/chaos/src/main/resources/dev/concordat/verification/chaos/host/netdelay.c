@@ -1,5 +1,5 @@
-/* netdelay QUEUE MILLIS JITTER LOSS_PERCENT SEED: holds each packet of an NFQUEUE for MILLIS and up to JITTER more, so
-   that packets overtake each other, and drops some. Packets pass unharmed when it ends and the rule has a bypass. */
+/* netdelay QUEUE MILLIS JITTER LOSS_PERCENT SEED: delays each packet of an NFQUEUE by MILLIS plus up to JITTER, which
+   reorders packets, and drops some. After it exits, packets pass unchanged if the rule has a bypass. */
 #include <arpa/inet.h>
 #include <libnetfilter_queue/libnetfilter_queue.h>
 #include <linux/netfilter.h>
@@ -10,7 +10,7 @@
 #include <sys/socket.h>
 #include <time.h>
 
-#define SLOTS 8192 /* one for each millisecond to come */
+#define SLOTS 8192 /* one for each future millisecond */
 
 struct waiting {
     uint32_t packet;

@@ -1,5 +1,5 @@
-/* powercut DIRECTORY: the file system below loses at once what was not flushed, and takes no write from then on.
-   Works for ext4 and XFS, as root; unmount and mount again afterwards. */
+/* powercut DIRECTORY: simulates a power failure. The directory's file system immediately discards unflushed data and
+   rejects further writes. Works for ext4 and XFS, as root; unmount and mount again afterwards. */
 #include <fcntl.h>
 #include <linux/ioctl.h>
 #include <stdint.h>
