@@ -9,13 +9,13 @@ spec:
   replicas: 3
   selector:
     matchLabels: *labels
-  # At a first start a node is ready once it has a leader, which takes two of them.
+  # On the first start, a node becomes ready only when there is a leader, which requires two nodes.
   podManagementPolicy: Parallel
   # With that policy a rolling update would replace a node while another one is down. After a change run update.sh.
   updateStrategy:
     type: OnDelete
   persistentVolumeClaimRetentionPolicy:
-    # A node that comes back without its log refuses to start.
+    # A node that restarts without its log refuses to start.
     whenDeleted: Retain
     whenScaled: Retain
   template:
@@ -24,7 +24,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # A leader that is stopped hands over first.
+      # A leader transfers leadership before it shuts down.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -34,7 +34,7 @@ spec:
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile:
           type: RuntimeDefault
-      # No two nodes on one machine: losing it would cost the majority.
+      # At most one node per machine, because losing a machine with two would lose the quorum.
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
@@ -63,10 +63,10 @@ spec:
               value: http://$(CONCORDAT_NODEID).concordat-nodes:8700
             - name: CONCORDAT_RAFT_ADDRESS
               value: $(CONCORDAT_NODEID).concordat-nodes:8800
-            # The network policy lets nobody but the nodes to this port.
+            # The network policy allows only the coordinator nodes to reach the Raft port.
             - name: CONCORDAT_RAFT_TRUSTEDNETWORK
               value: "true"
-            # Read again when it changes.
+            # The file is reloaded when it changes.
             - name: CONCORDAT_SECURITY_TOKENFILE
               value: /etc/concordat/tokens
             - name: SERVER_ADDRESS
@@ -76,11 +76,11 @@ spec:
               path: /actuator/health/liveness
               port: http
             periodSeconds: 2
-            # While many are refused, who comes over a new connection waits for up to 1.5 s.
+            # Under overload, a request on a new connection waits for up to 1.5 s.
             timeoutSeconds: 5
             # Includes up to 40 s in which a node waits for its name in DNS.
             failureThreshold: 90
-          # Down only where a new start may help.
+          # Fails only when a restart may help.
           livenessProbe:
             httpGet: *alive
             periodSeconds: 10
@@ -98,7 +98,7 @@ spec:
               cpu: 500m
               memory: 1Gi
             limits:
-              # The image sizes the heap from it: -XX:MaxRAMPercentage=60.
+              # The image sizes the heap from this limit: -XX:MaxRAMPercentage=60.
               memory: 1Gi
           securityContext:
             allowPrivilegeEscalation: false

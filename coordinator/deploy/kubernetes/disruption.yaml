@@ -1,4 +1,4 @@
-# Whoever drains machines takes one node at a time: two of three decide.
+# A drain may evict only one node at a time, because decisions need two of the three.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

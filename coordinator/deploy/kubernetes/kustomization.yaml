@@ -1,4 +1,5 @@
-# Three coordinators. docs/deployment.md says what to set before: kubectl apply -k coordinator/deploy/kubernetes
+# Three coordinators. Set the values that docs/deployment.md lists, then run:
+# kubectl apply -k coordinator/deploy/kubernetes
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: concordat
@@ -18,7 +19,7 @@ configMapGenerator:
   - name: concordat-settings
     envs: [settings.env]
 
-# A change of either gives it another name, after which update.sh replaces the nodes one by one.
+# A changed secret gets a new name, after which update.sh replaces the nodes one by one.
 secretGenerator:
   - name: concordat-tokens
     files: [tokens]

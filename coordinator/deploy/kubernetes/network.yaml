@@ -1,4 +1,5 @@
-# The log's port is for the nodes alone. The API is for whoever has a token; narrow it to the namespaces of your services.
+# Only the nodes may reach the Raft port. Any client with a token may use the API; restrict it to your services'
+# namespaces.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

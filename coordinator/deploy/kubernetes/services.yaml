@@ -1,5 +1,5 @@
-# For the services that begin, commit and take part: any node. One that takes no new work is not ready, and where memory is short
-# that is all of them; leases and inquiries must reach it all the same, or what is under way never ends.
+# Routes initiators and participants to any node. A node that rejects new work is not ready, and when memory is low that
+# applies to all nodes. Leases and inquiries must still reach them, or transactions in flight would never complete.
 apiVersion: v1
 kind: Service
 metadata:
@@ -13,7 +13,8 @@ spec:
       port: 8700
       targetPort: http
 ---
-# For the nodes among themselves, and for clients that name them one by one. They find each other before any is ready.
+# For traffic between the nodes, and for clients that address single nodes. The nodes must find each other before any is
+# ready.
 apiVersion: v1
 kind: Service
 metadata:

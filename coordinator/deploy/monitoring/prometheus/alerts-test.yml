@@ -1,4 +1,4 @@
-# Each alert is raised by what it is for, and by nothing beside it: promtool test rules alerts-test.yml
+# Tests that each alert fires for its own condition and for no other: promtool test rules alerts-test.yml
 rule_files: [alerts.yml]
 evaluation_interval: 5s
 tests:

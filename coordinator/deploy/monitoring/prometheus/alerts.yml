@@ -1,5 +1,6 @@
-# What a person has to know of. Each alert leads to a section of docs/runbook.md, which every node serves: write the address of
-# yours for http://127.0.0.1:8700. Coordinators are scraped as job concordat-coordinator (prometheus.yml beside this file).
+# Alerts that need a person's attention. Each links to a section of docs/runbook.md, which every node serves: replace
+# http://127.0.0.1:8700 with the URL of one of your nodes. Coordinators are scraped as job concordat-coordinator (see
+# prometheus.yml in this directory).
 groups:
   - name: concordat-coordinators
     rules:

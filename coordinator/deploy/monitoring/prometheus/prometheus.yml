@@ -1,4 +1,4 @@
-# Scrapes what docker-compose.yml runs. /actuator/prometheus needs no token.
+# Scrapes the services of docker-compose.yml. /actuator/prometheus needs no token.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s
