@@ -6,7 +6,7 @@ import java.time.InstantSource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Lets the watch look at the clock. Needs {@link DeadlineSettings}. */
+/** Schedules the periodic deadline check. Requires a {@link DeadlineSettings} bean. */
 @Configuration(proxyBeanMethods = false)
 class DeadlineConfiguration {
 

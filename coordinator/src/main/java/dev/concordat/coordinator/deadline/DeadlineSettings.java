@@ -3,10 +3,11 @@ package dev.concordat.coordinator.deadline;
 import java.time.Duration;
 
 /**
- * How often the clock is looked at.
+ * The timing of the deadline check.
  *
- * @param interval between two looks at the deadlines
- * @param idle how long the log may stay without an entry, so that log time passes and followers never see it idle
+ * @param interval the time between two checks
+ * @param idle the maximum time without a log entry, which ensures that log time advances and followers never see an
+ *     idle log
  */
 public record DeadlineSettings(Duration interval, Duration idle) {
 

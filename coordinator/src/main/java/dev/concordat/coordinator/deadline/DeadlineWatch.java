@@ -15,12 +15,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes what has become due. Whether a deadline has really passed is judged when the entry is applied, by the time
- * in it; proposing too early or twice changes nothing.
+ * Proposes the abort of overdue transactions, and advances log time on an idle cluster. The entry's timestamp
+ * determines whether a deadline has really passed, so an early or duplicate proposal changes nothing.
  */
 final class DeadlineWatch implements AppliedListener {
 
-    /** Proposed at one look, the most overdue first; the rest follows at the next ones. */
+    /** Maximum number of aborts proposed per check, the most overdue first. The rest follow in later checks. */
     static final int MAX_AT_ONCE = 256;
 
     private final Proposer proposer;
@@ -33,7 +33,11 @@ final class DeadlineWatch implements AppliedListener {
     private volatile boolean leads;
     private volatile long lastApplied;
 
-    /** @param nanos a monotonic clock, such as {@link System#nanoTime} */
+    /**
+     * Creates a watch that is inactive until this node is the leader.
+     *
+     * @param nanos a monotonic clock, such as {@link System#nanoTime}
+     */
     DeadlineWatch(Proposer proposer, InstantSource clock, LongSupplier nanos, DeadlineSettings settings) {
         this.proposer = proposer;
         this.clock = clock;
@@ -59,7 +63,7 @@ final class DeadlineWatch implements AppliedListener {
         leads = false;
     }
 
-    /** One look at the clock. Never blocks. */
+    /** Runs one check. Never blocks. */
     void look() {
         if (!leads) {
             return;
@@ -72,7 +76,7 @@ final class DeadlineWatch implements AppliedListener {
         }
     }
 
-    /** Nothing that was proposed is still under way. */
+    /** Whether no proposal is in flight. */
     boolean isIdle() {
         return underWay.isEmpty() && !advancing.get();
     }
@@ -81,7 +85,10 @@ final class DeadlineWatch implements AppliedListener {
         propose(new Command.AbortIfExpired(id), () -> underWay.remove(id));
     }
 
-    /** What could not even be submitted is not under way, or it would never be proposed again. */
+    /**
+     * Runs {@code whenOver} even if the submission throws, or the command would stay marked as in flight and never be
+     * proposed again.
+     */
     private void propose(Command command, Runnable whenOver) {
         try {
             var unused = proposer.submit(command).whenComplete((reply, failure) -> whenOver.run());

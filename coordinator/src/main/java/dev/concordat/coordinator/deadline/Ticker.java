@@ -3,7 +3,7 @@ package dev.concordat.coordinator.deadline;
 import dev.concordat.coordinator.loop.Loop;
 import java.time.Duration;
 
-/** Runs something again and again on a thread of its own until it is closed. */
+/** Runs an action periodically on its own thread until it is closed. */
 final class Ticker implements AutoCloseable {
 
     private final Loop loop;

@@ -1,4 +1,7 @@
-/** Turns the wall clock into commands while this node leads. Judges nothing, because time is in the log (R4). */
+/**
+ * The deadline check, which turns wall-clock time into commands while this node is the leader. It decides nothing
+ * itself, because only log time counts (R4).
+ */
 @NullMarked
 package dev.concordat.coordinator.deadline;
 

@@ -20,23 +20,23 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Backups as bytes: a header, the snapshot, and a digest of it all at the end, so that one cut short is noticed. */
+/** Reads and writes backups: a header, the snapshot, and a trailing digest of both, which detects truncation. */
 public final class BackupCodec {
 
     private static final int FORMAT = 1;
     private static final byte[] MAGIC = "concordat backup\n".getBytes(StandardCharsets.US_ASCII);
 
-    /** Its length, its field, and a digest with its length. */
+    /** The trailer's length prefix, the digest's field tag and length, and the digest. */
     private static final int TRAILER_BYTES = 1 + 2 + 32;
 
     private static final int BUFFER_BYTES = 64 * 1024;
 
     private BackupCodec() {}
 
-    /** A backup that was read whole. */
+    /** A completely read backup. */
     public record Backup(BackupHeader header, CoordinatorState state) {}
 
-    /** Writes a backup; the caller buffers and closes. Needs no lock: the state is immutable. */
+    /** Writes a backup. The caller buffers and closes the stream. Needs no lock, because the state is immutable. */
     public static void write(BackupHeader header, CoordinatorState state, OutputStream out) throws IOException {
         DigestOutputStream digested = new DigestOutputStream(out, sha256());
         digested.write(MAGIC);
@@ -61,10 +61,10 @@ public final class BackupCodec {
     }
 
     /**
-     * Reads a backup back.
+     * Reads a backup.
      *
-     * @throws NewerLevelException if this build is too old for it
-     * @throws UnreadableLogException if it is none, incomplete, damaged, or of a form that this build does not know
+     * @throws NewerLevelException if this version is too old for it
+     * @throws UnreadableLogException if the input is not a backup, is incomplete or damaged, or has an unknown format
      */
     public static Backup read(InputStream in) throws IOException {
         DigestInputStream digested = new DigestInputStream(in, sha256());
@@ -91,8 +91,8 @@ public final class BackupCodec {
     }
 
     /**
-     * Whether the digest at the end is that of everything before it. Nothing else is looked at, so that a build can check
-     * what it is too old to read.
+     * Whether the trailing digest matches everything before it. The content is not parsed, so a version can verify a
+     * backup that it is too old to read.
      */
     public static boolean isWhole(Path file) throws IOException {
         MessageDigest digest = sha256();

@@ -1,39 +1,39 @@
 package dev.concordat.coordinator.log;
 
 /**
- * Changes who takes part in the log, one node at a time, on whichever node it is asked. Blocking, and bounded: every
- * call ends within half a minute. Safe for use by many threads, also of several nodes at once: of two changes that
- * overlap one is refused.
+ * Changes the members of the cluster, one node at a time. It can be called on any node. Calls block and return within
+ * half a minute. Thread-safe, and safe to use on several nodes concurrently: of two overlapping changes, one is
+ * rejected.
  *
- * <p>Every call can be made again and then goes on from what stands. Not promised: that a call which ended as
+ * <p>Every call can be repeated and then resumes from the current membership. Not promised: that a call which returned
  * {@link MembershipChange.Unfinished} changed nothing.
  */
 public interface ClusterMembership {
 
     /**
-     * A place in the cluster.
+     * The requested address and role of a member.
      *
-     * @param raftAddress host:port of the node's log
+     * @param raftAddress the node's Raft address, as host:port
      * @param voter false for a standby, which receives the log and has no vote
      */
     record Seat(String node, String raftAddress, boolean voter) {}
 
     /**
-     * Adds the node, promotes it or takes its vote away. It gets a vote only when it has caught up.
+     * Adds, promotes or demotes the node. It becomes a voter only after it has caught up.
      *
-     * @param beforeAdding run each time that the node is found to be no member, and before it is added; what it throws
+     * @param beforeAdding runs before the node is added, each time it is found not to be a member. An exception from it
      *     ends the call
      */
     MembershipChange seat(Seat seat, Runnable beforeAdding);
 
     /**
-     * Removes the node; a leader hands over first.
+     * Removes the node. A leader transfers leadership first.
      *
-     * @param before run whenever it is clear that the node may be removed, and before anything is changed, perhaps
-     *     several times; what it throws ends the call
+     * @param before runs once the removal is found to be allowed and before anything is changed, possibly several
+     *     times. An exception from it ends the call
      */
     MembershipChange remove(String node, Runnable before);
 
-    /** Makes the voter lead. */
+    /** Transfers leadership to the given voter. */
     MembershipChange handOver(String node);
 }

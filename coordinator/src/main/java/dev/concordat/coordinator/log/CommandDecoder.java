@@ -11,12 +11,16 @@ import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
 
-/** Commands out of an entry. A kind that this version does not know is an error, never skipped (S18). */
+/** Decodes the commands of a log entry. A kind unknown to this version is an error and is never skipped (S18). */
 final class CommandDecoder {
 
     private CommandDecoder() {}
 
-    /** @throws UnreadableLogException if the kind, or a choice in it, is unknown */
+    /**
+     * Decodes one command.
+     *
+     * @throws UnreadableLogException if its kind, or an enum value in it, is unknown
+     */
     static Command decode(CommandRecord from) {
         return switch (from.getKindCase()) {
             case BEGIN -> decode(from.getBegin());

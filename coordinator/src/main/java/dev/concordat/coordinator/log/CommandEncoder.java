@@ -6,7 +6,7 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import java.util.List;
 
-/** Commands on their way into an entry; the opposite of {@link CommandDecoder}. */
+/** Encodes commands for a log entry. The inverse of {@link CommandDecoder}. */
 final class CommandEncoder {
 
     private CommandEncoder() {}

@@ -6,15 +6,15 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Messages with their length before them, read strictly: a message is as long as that says. The reader of Protocol Buffers
- * takes one that ends with its stream, whatever length was announced.
+ * Reads length-prefixed messages, and checks that each has the declared length. The Protocol Buffers reader accepts a
+ * message that ends with its stream, regardless of the declared length.
  */
 final class Delimited {
 
     private Delimited() {}
 
     /**
-     * The bytes of the next message; takes memory for what is there, whatever the length says.
+     * Reads the next message. Allocates memory only for the bytes present, regardless of the declared length.
      *
      * @return null at the end of the stream
      * @throws UnreadableLogException if the stream ends within the message

@@ -11,21 +11,21 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Entries as bytes. The leader's clock may be put in later without decoding what is there. */
+/** Encodes and decodes log entries. The leader's timestamp can be added to an encoded entry without decoding it. */
 public final class EntryCodec {
 
-    /** Most commands that one node appends as one entry. */
+    /** Maximum number of commands that one node appends as one entry. */
     public static final int MAX_COMMANDS = 1_000;
 
-    /** Most bytes of one entry, time stamp included. */
+    /** Maximum size of one entry in bytes, including the timestamp. */
     public static final int MAX_BYTES = 1024 * 1024;
 
     private EntryCodec() {}
 
     /**
-     * Writes an entry.
+     * Encodes an entry.
      *
-     * @throws IllegalArgumentException if a command needs a higher level than that at which the entry is written
+     * @throws IllegalArgumentException if a command needs a higher feature level than that of the entry
      */
     public static byte[] encode(LogEntry entry) {
         requireLevel(entry);
@@ -44,7 +44,7 @@ public final class EntryCodec {
         return to.build();
     }
 
-    /** S18: what an entry holds, every node of its level can read. */
+    /** S18: every node that supports the entry's level must be able to read all of its content. */
     private static void requireLevel(LogEntry entry) {
         if (!entry.joined().isEmpty() && FeatureLevels.neededByJointEntries() > entry.level()) {
             throw new IllegalArgumentException(
@@ -63,7 +63,7 @@ public final class EntryCodec {
      * Encodes an entry that is about to be appended.
      *
      * @throws IllegalArgumentException if it has no command
-     * @throws LogRefusedException if it is larger than an entry may be
+     * @throws LogRefusedException if it exceeds the limits of an entry
      */
     public static byte[] encodeWithinLimits(LogEntry entry) {
         int commands = entry.commands().size();
@@ -81,8 +81,8 @@ public final class EntryCodec {
     }
 
     /**
-     * Bytes that, put behind an encoded entry, give it this time: of a field that occurs twice Protocol Buffers take the
-     * last.
+     * Returns bytes that set an encoded entry's timestamp when appended to it. This works because Protocol Buffers uses
+     * the last value of a field that occurs twice.
      */
     public static byte[] timeStamp(LogTime leaderTime) {
         return LogEntryRecord.newBuilder()
@@ -92,10 +92,10 @@ public final class EntryCodec {
     }
 
     /**
-     * Makes one entry of several, without decoding them.
+     * Joins several entries into one without decoding them.
      *
-     * @param entries as encoded, at least one, none of which holds others
-     * @param level in force; at least {@link FeatureLevels#neededByJointEntries()}
+     * @param entries at least one encoded entry, none of which contains other entries
+     * @param level the active feature level, at least {@link FeatureLevels#neededByJointEntries()}
      */
     public static byte[] join(List<byte[]> entries, int level) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -114,9 +114,9 @@ public final class EntryCodec {
     }
 
     /**
-     * Reads an entry back.
+     * Decodes an entry.
      *
-     * @throws UnreadableLogException if the bytes are damaged, or written at a level that this build does not support
+     * @throws UnreadableLogException if the bytes are damaged, or written at a level that this version does not support
      */
     public static LogEntry decode(ByteBuffer bytes) {
         try {

@@ -7,13 +7,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What this build can read and write. Whatever is added to entries or snapshots belongs to a level, and is written only
- * where the cluster has agreed on that level: a node never writes what another member cannot read.
+ * The feature levels that this version can read and write. Every addition to entries or snapshots belongs to a level
+ * and is written only after the cluster has agreed on that level, so a node never writes data that another member
+ * cannot read.
  *
- * <p>Level 1: everything before there were levels. Level 2: a branch may be held by one instance. Level 3:
- * transactions have owners and traces, what operators do is an entry, the log knows which participants are out of reach, and
- * snapshots hold summaries of finished transactions. Level 4: entries of several nodes may be one.
- * Level 5: instances may poll for their orders, and name their databases.
+ * <p>Level 1: the base format. Level 2: a branch may be held by one instance. Level 3: transactions have owners and
+ * traces, operator actions are entries, the log records unreachable participants, and snapshots contain summaries of
+ * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
+ * their orders and report their databases.
  */
 public final class FeatureLevels {
 
@@ -28,12 +29,15 @@ public final class FeatureLevels {
 
     private FeatureLevels() {}
 
-    /** The highest level of this build; it supports every lower one too. A method, so that no caller copies its value. */
+    /**
+     * Returns the highest level of this version, which supports all lower levels too. This is a method so that the
+     * compiler does not inline the value into callers.
+     */
     public static int supported() {
         return NEWEST;
     }
 
-    /** The level that must be in force before these branches may be written. */
+    /** Returns the level required to write these branches. */
     public static int neededBy(List<BranchSpec> branches) {
         for (BranchSpec branch : branches) {
             if (branch.instance() != null) {
@@ -43,12 +47,12 @@ public final class FeatureLevels {
         return FIRST;
     }
 
-    /** The level that must be in force before one entry may hold others. */
+    /** Returns the level required to write an entry that contains other entries. */
     public static int neededByJointEntries() {
         return JOINT_ENTRIES;
     }
 
-    /** The level that must be in force before it may be written who asks, and what operators do. */
+    /** Returns the level required to write the caller's name and operator actions. */
     public static int neededByNames() {
         return OWNERS;
     }
@@ -61,7 +65,7 @@ public final class FeatureLevels {
         return highest;
     }
 
-    /** The level that must be in force before it may be written of which trace a decision is part. */
+    /** Returns the level required to write the trace of a decision. */
     public static int neededByTraces() {
         return TRACES;
     }
@@ -74,7 +78,7 @@ public final class FeatureLevels {
         return name == null ? FIRST : OWNERS;
     }
 
-    /** The level that must be in force before this command may be written. */
+    /** Returns the level required to write this command. */
     public static int neededBy(Command command) {
         return switch (command) {
             case Command.Enlist enlist -> Math.max(neededBy(List.of(enlist.branch())), neededBy(enlist.owner()));
@@ -112,10 +116,10 @@ public final class FeatureLevels {
     }
 
     /**
-     * Checks that this build may go on.
+     * Checks that this version supports the level.
      *
-     * @param what was written at that level, for the message
-     * @throws NewerLevelException if it may not
+     * @param what describes the data written at that level, for the error message
+     * @throws NewerLevelException if the level is too high
      */
     public static void require(int level, String what) {
         if (level < 1) {

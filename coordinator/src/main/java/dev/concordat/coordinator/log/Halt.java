@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stops the node at once, without orderly shutdown: its log or state can no longer be trusted, so no answer may leave
- * it (R9).
+ * Stops the node immediately, without a graceful shutdown. Used when its log or state can no longer be trusted, so that
+ * it sends no further response (R9).
  */
 @FunctionalInterface
 public interface Halt {
@@ -15,21 +15,21 @@ public interface Halt {
     /** Exit code of a process whose log cannot be written, read or applied. */
     int EXIT_CODE = 2;
 
-    /** How long the process may take to say why it ends. */
+    /** Maximum time that the process may take to log why it halts. */
     Duration LAST_WORDS = Duration.ofSeconds(1);
 
     /**
-     * Stops the node. Callers act as if it did not return, since a test's version may.
+     * Stops the node. Callers must act as if this did not return, although a test implementation may.
      *
-     * @param reason what a person has to know
+     * @param reason the explanation for the operator
      */
     void halt(String reason, @Nullable Throwable cause);
 
-    /** Ends this process with {@link #EXIT_CODE}; no shutdown hook runs. */
+    /** Returns an implementation that ends this process with {@link #EXIT_CODE} without running shutdown hooks. */
     static Halt process() {
         Logger logger = LoggerFactory.getLogger(Halt.class);
         return (reason, cause) -> {
-            // On a thread of its own: whatever reads the log may be as stuck as the disk that this is about.
+            // Log on a separate thread: the log output may be blocked, like the disk that caused the halt.
             Thread saying = Thread.ofPlatform().daemon().name("last-words").unstarted(() -> logger.atError()
                     .setCause(cause)
                     .addKeyValue("reason", reason)

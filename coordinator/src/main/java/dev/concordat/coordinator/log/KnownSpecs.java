@@ -6,12 +6,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The branches of an application look alike in all of its transactions. What was met lately is not read again, and kept once:
- * a million transactions may share it. Thread-safe.
+ * A cache of recently decoded branch specs. An application's branches are alike in all of its transactions, so each is
+ * decoded and stored once, and a million transactions may share it. Thread-safe.
  */
 final class KnownSpecs {
 
-    /** A power of two, so that a hash finds its place by its last bits. */
+    /** Number of slots. A power of two, so that the low bits of a hash select the slot. */
     private static final int PLACES = 1_024;
 
     private static final AtomicReferenceArray<@Nullable Known> KNOWN = new AtomicReferenceArray<>(PLACES);
@@ -20,7 +20,11 @@ final class KnownSpecs {
 
     private record Known(BranchSpecRecord read, BranchSpec spec) {}
 
-    /** @throws UnreadableLogException if there is a choice in it that this version does not know */
+    /**
+     * Decodes a branch spec, or returns the cached one.
+     *
+     * @throws UnreadableLogException if it contains an enum value unknown to this version
+     */
     static BranchSpec decode(BranchSpecRecord from) {
         int hash = from.hashCode();
         int place = (hash ^ hash >>> 16) & (PLACES - 1);

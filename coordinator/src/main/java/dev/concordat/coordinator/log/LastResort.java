@@ -5,8 +5,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What is done when some thread dies of what nobody caught, a library's too. After an error of the machine itself nothing
- * is known of what that thread left behind, and a node that goes on without it may be silent for ever: it stops (R9).
+ * Handles uncaught exceptions of any thread, including those of libraries. A {@link VirtualMachineError} halts the node
+ * (R9), because the state that the thread left behind is unknown, and without that thread the node might never respond
+ * again.
  */
 public final class LastResort implements UncaughtExceptionHandler {
 

@@ -5,21 +5,22 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * Sends a request to the leader over the connections between nodes, without an entry in the log. Safe for use by many threads.
+ * Sends a request to the leader over the connections between nodes, without a log entry. Thread-safe.
  *
- * <p>Not promised: that the receiving node still leads; that a request without a response did not arrive. Versions before feature
- * level 5 return an empty response.
+ * <p>Not promised: that the receiving node is still the leader, or that a request without a response did not arrive.
+ * Versions before feature level 5 return an empty response.
  */
 public interface LeaderRelay {
 
-    /** Sets what handles the requests of other nodes. It runs on a virtual thread for each request and may block. */
+    /** Sets the handler for requests from other nodes. It runs on a virtual thread per request and may block. */
     void serve(UnaryOperator<byte[]> handler);
 
     /**
-     * Returns the response of the node that this one takes for the leader.
+     * Sends the request to the node that this node considers the leader, and returns the response.
      *
      * @param timeout at most 12 s
-     * @throws IOException if no other node is known to lead, another node was elected meanwhile, or no response came in time
+     * @throws IOException if no other node is known to be the leader, another node was elected meanwhile, or no
+     *     response came in time
      */
     byte[] send(byte[] request, Duration timeout) throws IOException, InterruptedException;
 }

@@ -9,11 +9,12 @@ import java.util.List;
  * One entry of the log.
  *
  * @param origin the node that appended it
- * @param incarnation which life of that node
- * @param sequence number of the append within that life
- * @param level feature level at which it is written
- * @param leaderTime clock of the leader that put it in the log (R4)
- * @param joined entries that the leader put in the log as a part of this one, to be applied after it; they have none
+ * @param incarnation the process incarnation of that node
+ * @param sequence the number of the append within that incarnation
+ * @param level the feature level at which it is written
+ * @param leaderTime the clock of the leader that put it in the log (R4)
+ * @param joined entries that the leader stored as part of this one, to be applied after it. They have no joined entries
+ *     themselves
  */
 public record LogEntry(
         String origin,
@@ -34,7 +35,7 @@ public record LogEntry(
         this(origin, incarnation, sequence, level, leaderTime, commands, List.of());
     }
 
-    /** Itself, and what is joined to it, in the order in which they are applied. */
+    /** Returns this entry and its joined entries, in the order in which they are applied. */
     public List<LogEntry> parts() {
         if (joined.isEmpty()) {
             return List.of(this);

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** The log could not say what became of a call. The two kinds differ in what a retry means. */
+/** A log call ended without a result. The two subclasses differ in what a retry means. */
 public abstract sealed class LogException extends RuntimeException
         permits LogRefusedException, LogIndeterminateException {
 

@@ -5,28 +5,28 @@ import dev.concordat.coordinator.transaction.Effect;
 import java.util.List;
 
 /**
- * Told what happens to this node's log, in order. Calls come from the thread that applies entries: they must return at
- * once and must not throw; an exception stops the node, because effects would be lost.
+ * Receives the events of this node's log, in order. Callbacks run on the thread that applies entries, so they must
+ * return immediately and must not throw. An exception halts the node, because effects would be lost.
  */
 public interface LogObserver {
 
     /**
-     * An entry was applied here, or, with no effects, a snapshot was installed in place of many.
+     * Called after an entry was applied on this node, or, with no effects, after a snapshot was installed.
      *
-     * @param index of the entry in the log, growing from call to call
+     * @param index the entry's log index, which increases with each call
      */
     void applied(long index, List<Effect> effects, CoordinatorState after);
 
-    /** This node leads, and has applied every entry of earlier terms. */
+    /** Called when this node is the leader and has applied every entry of earlier terms. */
     void leading(long term);
 
-    /** This node does not lead, or not any more. May be told repeatedly. */
+    /** Called when this node is not, or is no longer, the leader. May be called repeatedly. */
     void notLeading();
 
     /**
-     * A snapshot is about to be written, with all entries of which {@link #applied} has told: after a restart they are not
-     * told again. Whoever will need their effects keeps them now. Called beside the thread that applies, so it may take its
-     * time; only when the node stops it is that thread.
+     * Called before a snapshot is written. The snapshot covers all entries passed to {@link #applied}, and they are not
+     * replayed after a restart, so an observer that still needs their effects must save them now. This runs outside the
+     * applying thread and may block. Only at shutdown does it run on the applying thread.
      */
     default void beforeSnapshot() {}
 }

@@ -2,22 +2,25 @@ package dev.concordat.coordinator.log;
 
 import org.jspecify.annotations.Nullable;
 
-/** Nothing was appended and nothing will be: certain. The same call may be made again at once or on another node. */
+/**
+ * The log rejected a call: it is certain that nothing was or will be appended. The call may be retried immediately or
+ * on another node.
+ */
 public final class LogRefusedException extends LogException {
 
     /** Why nothing was appended. */
     public enum Reason {
         /** No leader is known or elected. */
         NO_LEADER,
-        /** The leader has not applied all earlier entries yet, or is handing over. */
+        /** The leader has not applied all earlier entries yet, or is transferring leadership. */
         NOT_READY,
         /** Too many calls are waiting. */
         OVERLOADED,
         /** The commands do not fit one entry. */
         TOO_LARGE,
-        /** The disk or the memory of this node or of the leader is nearly full, and the commands would begin something. */
+        /** This node or the leader is low on disk space or memory, and the commands would start new work. */
         NO_SPACE,
-        /** This node is stopping, or could not do it. */
+        /** This node is stopping, or could not execute the call. */
         UNAVAILABLE
     }
 

@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's view of the cluster at one moment; other nodes may see it otherwise.
+ * One node's current view of the cluster. Other nodes may have a different view.
  *
  * @param node this node
- * @param leader the leader this node knows, if any
- * @param term Raft's term
- * @param role of this node
- * @param ready whether this node leads and has applied all earlier entries
+ * @param leader the leader known to this node, if any
+ * @param term the Raft term
+ * @param role the role of this node
+ * @param ready whether this node is the leader and has applied all earlier entries
  */
 public record LogStatus(
         String node,
@@ -26,13 +26,13 @@ public record LogStatus(
         members = List.copyOf(members);
     }
 
-    /** What a node is in Raft. */
+    /** The Raft role of a node. */
     public enum Role {
         LEADER,
         FOLLOWER,
-        /** Asks for votes. */
+        /** Requests votes in an election. */
         CANDIDATE,
-        /** Receives the log and has no vote. */
+        /** A standby, which receives the log and has no vote. */
         LISTENER,
         /** Waits to be added to a cluster. */
         JOINING,
@@ -45,9 +45,9 @@ public record LogStatus(
     /**
      * A node of the cluster.
      *
-     * @param raftAddress host and port of its log
-     * @param matchIndex last entry known to be in its log; only the leader knows
-     * @param lastContactAt when it last answered; only the leader knows
+     * @param raftAddress its Raft host and port
+     * @param matchIndex the last entry known to be in its log; available only on the leader
+     * @param lastContactAt when it last responded; available only on the leader
      */
     public record Member(
             String node,
@@ -57,12 +57,12 @@ public record LogStatus(
             @Nullable Instant lastContactAt) {}
 
     /**
-     * Positions in this node's log, -1 where there is none.
+     * Positions in this node's log, each -1 if there is none.
      *
-     * @param last entry in the log
-     * @param commit last entry known to be held by a majority
-     * @param applied last entry applied here
-     * @param snapshot last entry contained in the newest snapshot
+     * @param last the last entry in the log
+     * @param commit the last entry known to be stored by a majority
+     * @param applied the last entry applied on this node
+     * @param snapshot the last entry contained in the newest snapshot
      */
     public record Indices(long last, long commit, long applied, long snapshot) {}
 }

@@ -1,21 +1,21 @@
 package dev.concordat.coordinator.log;
 
-/** What became of a change of the members. */
+/** The result of a membership change. */
 public sealed interface MembershipChange {
 
     /**
-     * It stands as was wanted, durably.
+     * The requested membership is in effect and durable.
      *
-     * @param changed false if it did before
+     * @param changed false if it was already in effect
      */
     record Done(boolean changed) implements MembershipChange {}
 
-    /** It must not be done as things are; nothing was changed. */
+    /** The change is not allowed in the current state. Nothing was changed. */
     record Refused(String reason) implements MembershipChange {}
 
     /** There is no such member. */
     record NotMember(String node) implements MembershipChange {}
 
-    /** It could not be finished in time; the reason says what stands. Asking again goes on from there. */
+    /** The change did not finish in time. The reason describes the current state, from which a retry resumes. */
     record Unfinished(String reason) implements MembershipChange {}
 }

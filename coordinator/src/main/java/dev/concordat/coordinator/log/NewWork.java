@@ -5,8 +5,9 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import java.util.List;
 
 /**
- * Which commands begin something that has to be finished later. They are refused while space is short; whatever finishes
- * what was begun is not: acknowledgements, aborts, deadlines, leases, operators' calls.
+ * Identifies the commands that start work which has to be finished later. They are rejected while space is low.
+ * Commands that finish existing work are still accepted: acknowledgements, aborts, deadlines, leases and operator
+ * actions.
  */
 public final class NewWork {
 
@@ -18,7 +19,10 @@ public final class NewWork {
                 || command instanceof Command.DecideCommit;
     }
 
-    /** The same where memory alone is short: the commit of what has begun takes none, it gives some back. */
+    /**
+     * Whether the command is new work when only memory is low. Committing a known transaction is not, because it frees
+     * memory.
+     */
     public static boolean takesMemory(Command command, CoordinatorState state) {
         boolean endsWhatHasBegun =
                 command instanceof Command.DecideCommit commit && state.table().find(commit.id()) != null;

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.log;
 
-/** The cluster works at a feature level that this build does not support: an older build was started. */
+/** The cluster uses a feature level that this version does not support, because an older version was started. */
 public final class NewerLevelException extends UnreadableLogException {
 
     private static final long serialVersionUID = 1L;

@@ -3,10 +3,13 @@ package dev.concordat.coordinator.log;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** What this node finds out about its own health. Written by its log, read by probes; safe for use by many threads. */
+/** This node's health indicators. The log writes them and the health probes read them. Thread-safe. */
 public final class NodeVitals {
 
-    /** Named in everything that is said about the floor, because it is what a person can set. */
+    /**
+     * The property for the free disk space threshold. Every message about it names the property, so that an operator
+     * knows what to set.
+     */
     public static final String FLOOR_PROPERTY = "concordat.disk.min-free";
 
     private volatile @Nullable Disk disk;
@@ -17,13 +20,13 @@ public final class NodeVitals {
     private volatile boolean commitIsStalled;
 
     /**
-     * The disk of the data directory.
+     * The free space on the disk of the data directory.
      *
-     * @param low whether so little is free that no new work is accepted
+     * @param low whether free space is so low that new work is rejected
      */
     public record Disk(Path directory, long freeBytes, long floorBytes, boolean low) {
 
-        /** For a person: what is short, and what to do. */
+        /** Describes the shortage and its remedy for an operator. */
         public String explanation() {
             return mebibytes(freeBytes) + " are free in " + directory + ", and " + FLOOR_PROPERTY + " is "
                     + mebibytes(floorBytes);
@@ -31,13 +34,13 @@ public final class NodeVitals {
     }
 
     /**
-     * The part of the heap in which transactions are.
+     * The free space in the part of the heap that holds transactions.
      *
-     * @param low whether so little is free that no new work is accepted
+     * @param low whether free space is so low that new work is rejected
      */
     public record Heap(long freeBytes, long floorBytes, boolean low) {
 
-        /** For a person: what is short, and what to do. */
+        /** Describes the shortage and its remedy for an operator. */
         public String explanation() {
             return mebibytes(freeBytes) + " of memory are free and " + mebibytes(floorBytes)
                     + " must be: wait for in-flight transactions to complete, or give the JVM a larger heap"
@@ -49,7 +52,7 @@ public final class NodeVitals {
         return bytes / (1024 * 1024) + " MiB";
     }
 
-    /** What is known of the heap; null until it has been looked at. */
+    /** Returns the latest heap measurement, or null before the first check. */
     public @Nullable Heap heap() {
         return heap;
     }
@@ -58,7 +61,7 @@ public final class NodeVitals {
         heap = now;
     }
 
-    /** Why no new work is accepted, for a person; null if it is. */
+    /** Returns a message that explains why new work is rejected, or null if it is accepted. */
     public @Nullable String shortage() {
         @Nullable Disk ofDisk = disk;
         if (ofDisk != null && ofDisk.low()) {
@@ -68,12 +71,12 @@ public final class NodeVitals {
         return ofHeap != null && ofHeap.low() ? ofHeap.explanation() : null;
     }
 
-    /** What is known of the disk; null until it has been looked at. */
+    /** Returns the latest disk measurement, or null before the first check. */
     public @Nullable Disk disk() {
         return disk;
     }
 
-    /** Whether so little is free that no new work is accepted. */
+    /** Whether free disk space is so low that new work is rejected. */
     public boolean diskIsLow() {
         @Nullable Disk known = disk;
         return known != null && known.low();
@@ -83,7 +86,10 @@ public final class NodeVitals {
         disk = now;
     }
 
-    /** What has not moved for some seconds, or null. A node that stays so halts. */
+    /**
+     * Describes the part of the log that has been stuck for some seconds, or returns null. A node that stays stuck
+     * halts.
+     */
     public @Nullable String stuck() {
         return stuck;
     }
@@ -92,7 +98,7 @@ public final class NodeVitals {
         stuck = what;
     }
 
-    /** Entries that the cluster has committed, as far as this node knows, and that are not applied here. */
+    /** Returns the number of entries that this node knows to be committed and has not applied yet. */
     public long behind() {
         return behind;
     }
@@ -110,7 +116,7 @@ public final class NodeVitals {
         leaderConfirmed = confirmed;
     }
 
-    /** Whether this node, as the leader, has had entries to commit for some seconds and has committed none. */
+    /** Whether this node is the leader and has committed none of its pending entries for some seconds. */
     public boolean commitIsStalled() {
         return commitIsStalled;
     }

@@ -16,27 +16,29 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copy of the state: applies entries in order, hands replies to those who appended them here, and tells the
- * observers. Any log implementation drives one of these, so that all of them apply alike.
+ * This node's copy of the state. It applies entries in order, returns the replies to local callers, and notifies the
+ * observers. Every log implementation drives a replica, so that all of them apply entries identically.
  *
- * <p>One thread at a time applies, installs and tells of leadership; every other method may be called by any thread.
+ * <p>Only one thread at a time may apply entries, install snapshots or report leadership changes. All other methods are
+ * thread-safe.
  */
 public final class Replica {
 
-    /** Index before any entry. */
+    /** The index before the first entry. */
     public static final long NOTHING = -1;
 
     /**
-     * A state and the entry that led to it.
+     * A state and the index of the entry that produced it.
      *
-     * @param index of the last entry contained, or {@link #NOTHING}
+     * @param index the last entry contained, or {@link #NOTHING}
      */
     public record Applied(long index, CoordinatorState state) {}
 
     /**
-     * An append whose replies somebody waits for.
+     * An append whose caller is waiting for the replies.
      *
-     * @param replies completed by the thread that applies: nothing that depends on it directly may do more than wake another
+     * @param replies completed by the thread that applies entries, so a direct dependent must do no more than wake
+     *     another thread
      */
     public record Expected(long sequence, CompletableFuture<List<Reply>> replies) {}
 
@@ -47,7 +49,11 @@ public final class Replica {
     private final ConcurrentMap<Long, Expected> waiting = new ConcurrentHashMap<>();
     private volatile Applied applied = new Applied(NOTHING, CoordinatorState.empty());
 
-    /** @param incarnation different in every life of the node, so that replies of an earlier one reach nobody */
+    /**
+     * Creates a replica with an empty state.
+     *
+     * @param incarnation unique for each start of the node, so that replies to an earlier incarnation are discarded
+     */
     public Replica(String node, long incarnation, List<LogObserver> observers) {
         this.node = node;
         this.incarnation = incarnation;
@@ -58,7 +64,7 @@ public final class Replica {
         return applied;
     }
 
-    /** Announces an append; {@link #entry} makes the entry that completes it, {@link #forget} gives up on it. */
+    /** Registers a pending append. {@link #entry} creates the entry that completes it, {@link #forget} abandons it. */
     public Expected expect() {
         Expected expected = new Expected(sequences.incrementAndGet(), new CompletableFuture<>());
         waiting.put(expected.sequence(), expected);
@@ -75,11 +81,11 @@ public final class Replica {
     }
 
     /**
-     * Applies one entry. A twin of an entry is applied like any other, since commands are idempotent; its replies reach
-     * nobody.
+     * Applies one entry. A duplicate is applied like any other entry, because commands are idempotent, but its replies
+     * are discarded.
      *
      * @param index greater than that of any entry applied before
-     * @throws NewerLevelException if it raises the feature level above what this build supports
+     * @throws NewerLevelException if the entry raises the feature level above that of this version
      */
     public void apply(long index, LogEntry entry) {
         requireAfter(index, applied.index());
@@ -106,7 +112,7 @@ public final class Replica {
         }
     }
 
-    /** Takes over the state of a snapshot, at start or because this node was left behind. */
+    /** Replaces the state with that of a snapshot, at startup or because this node has fallen behind. */
     public void install(long index, CoordinatorState state) {
         requireAfter(index, applied.index());
         applied = new Applied(index, state);
@@ -121,7 +127,7 @@ public final class Replica {
         observers.forEach(LogObserver::notLeading);
     }
 
-    /** The applied state is about to become a snapshot. For any thread. */
+    /** Notifies the observers that a snapshot of the applied state is about to be written. Any thread may call this. */
     public void beforeSnapshot() {
         observers.forEach(LogObserver::beforeSnapshot);
     }

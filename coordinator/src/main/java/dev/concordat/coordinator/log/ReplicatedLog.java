@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A log of commands that all nodes apply in the same order, and the state that results. Safe for use by many threads.
+ * A log of commands that all nodes apply in the same order, and the resulting state. Thread-safe.
  *
- * <p>Futures end with a result, a {@link LogRefusedException} or a {@link LogIndeterminateException} and nothing else,
- * and always within a bound. Their dependents never run on the thread that applies entries.
+ * <p>Futures always complete within a time limit, and only with a result, a {@link LogRefusedException} or a {@link
+ * LogIndeterminateException}. Their dependents never run on the thread that applies entries.
  *
- * <p>Not promised: an order among appends that wait at the same time; that an append which ended without its replies
- * was applied only once (commands are idempotent); that a state returned by {@link #applied()} is recent.
+ * <p>Not promised: an order among concurrent appends; that an append which ended without its replies was applied only
+ * once (commands are idempotent); that a state returned by {@link #applied()} is recent.
  */
 public interface ReplicatedLog extends AutoCloseable {
 
@@ -25,21 +25,24 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     CompletableFuture<List<Reply>> append(List<Command> commands);
 
-    /** A state that contains everything that any node acknowledged before this call. Reading fails as refused only. */
+    /**
+     * Performs a linearizable read: the state contains everything that any node acknowledged before this call. Fails
+     * only with {@link LogRefusedException}.
+     */
     CompletableFuture<CoordinatorState> read();
 
-    /** What this node has applied; it may be any time behind the others. */
+    /** Returns the state applied on this node, which may lag arbitrarily behind the other nodes. */
     CoordinatorState applied();
 
     /**
-     * Whether other nodes have lately passed on to this one what they were asked. Their callers may wait for what it does
-     * next.
+     * Whether other nodes have recently forwarded requests to this node. Their callers may be waiting for its next
+     * entries.
      */
     default boolean isAskedByOthers() {
         return false;
     }
 
-    /** This node's view of the cluster; never blocks. */
+    /** Returns this node's view of the cluster. Never blocks. */
     LogStatus status();
 
     /**
@@ -50,7 +53,7 @@ public interface ReplicatedLog extends AutoCloseable {
      */
     long takeSnapshot();
 
-    /** Stops this node after a last snapshot. Appends still waiting end as indeterminate. */
+    /** Stops this node after a final snapshot. Pending appends fail as indeterminate. */
     @Override
     void close();
 }

@@ -27,12 +27,18 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
 import org.jspecify.annotations.Nullable;
 
-/** Snapshots as a stream of records; the state counts as read only after number and checksum were found right. */
+/**
+ * Reads and writes snapshots as a stream of records. A state is returned only after the record count and the checksum
+ * have been verified.
+ */
 public final class SnapshotCodec {
 
     private SnapshotCodec() {}
 
-    /** Writes the state; the caller buffers, flushes, forces and closes. Needs no lock: the state is immutable. */
+    /**
+     * Writes the state. The caller buffers, flushes, syncs and closes the stream. Needs no lock, because the state is
+     * immutable.
+     */
     public static void write(CoordinatorState state, OutputStream out) throws IOException {
         CheckedOutputStream checked = new CheckedOutputStream(out, new CRC32C());
         SnapshotRecord.newBuilder().setHeader(header(state)).build().writeDelimitedTo(checked);
@@ -79,9 +85,10 @@ public final class SnapshotCodec {
     }
 
     /**
-     * Reads the state back.
+     * Reads the state.
      *
-     * @throws UnreadableLogException if the snapshot is incomplete, damaged, or written at a level that this build does not support
+     * @throws UnreadableLogException if the snapshot is incomplete, damaged, or written at a level that this version
+     *     does not support
      */
     public static CoordinatorState read(InputStream in) throws IOException {
         CheckedInputStream checked = new CheckedInputStream(in, new CRC32C());

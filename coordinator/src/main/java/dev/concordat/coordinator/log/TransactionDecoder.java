@@ -26,12 +26,16 @@ import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 
-/** Transactions out of a snapshot; what this version does not know is an error, never skipped. */
+/** Decodes the transactions of a snapshot. A value unknown to this version is an error and is never skipped. */
 final class TransactionDecoder {
 
     private TransactionDecoder() {}
 
-    /** @throws UnreadableLogException if something in it is unknown */
+    /**
+     * Decodes a full transaction.
+     *
+     * @throws UnreadableLogException if it contains an unknown value
+     */
     static GlobalTransaction decode(TransactionRecord from) {
         Header header = new Header(
                 new TransactionId(from.getId()),
@@ -52,7 +56,11 @@ final class TransactionDecoder {
         };
     }
 
-    /** @throws UnreadableLogException if something in it is unknown */
+    /**
+     * Decodes a block of summaries.
+     *
+     * @throws UnreadableLogException if it contains an unknown value
+     */
     static SummaryBlock decode(EndedRecord from) {
         long[] ids = from.getIdsList().stream().mapToLong(Long::longValue).toArray();
         long[] times = from.getTimesList().stream().mapToLong(Long::longValue).toArray();

@@ -21,7 +21,7 @@ import dev.concordat.coordinator.transaction.Outline;
 import dev.concordat.coordinator.transaction.SummaryBlock;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 
-/** Transactions on their way into a snapshot; the opposite of {@link TransactionDecoder}. */
+/** Encodes transactions for a snapshot. The inverse of {@link TransactionDecoder}. */
 final class TransactionEncoder {
 
     private TransactionEncoder() {}

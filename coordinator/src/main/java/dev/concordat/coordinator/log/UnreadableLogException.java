@@ -3,8 +3,8 @@ package dev.concordat.coordinator.log;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An entry or a snapshot cannot be understood: damaged, or written by a newer version. Skipping it would make this node
- * differ from the others (S18), so whoever meets it while applying stops the node.
+ * An entry or a snapshot cannot be read, because it is damaged or was written by a newer version. Skipping it would
+ * make this node diverge from the others (S18), so this exception halts the node if it occurs while applying.
  */
 public class UnreadableLogException extends RuntimeException {
 

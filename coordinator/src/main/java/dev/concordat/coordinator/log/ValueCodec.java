@@ -23,17 +23,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
-/** Values that entries and snapshots share. Enumerations are mapped by name, never by ordinal. */
+/** Encodes and decodes the values that entries and snapshots share. Enums are mapped by name, never by ordinal. */
 final class ValueCodec {
 
     private ValueCodec() {}
 
-    /** A text that many transactions share: the JVM keeps it once, for as long as any of them is kept. */
+    /** Interns a string that many transactions share, so that the JVM keeps one copy while any of them is retained. */
     static String once(String text) {
         return text.intern();
     }
 
-    /** Without a stream, as there is one of these for every transaction of a log. */
+    /** Maps a list without a stream, because this runs for every transaction in the log. */
     static <T, R> List<R> each(List<T> from, Function<T, R> decoder) {
         List<R> all = new ArrayList<>(from.size());
         for (T one : from) {

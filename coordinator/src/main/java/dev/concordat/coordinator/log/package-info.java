@@ -1,6 +1,6 @@
 /**
- * The replicated log as the rest of the coordinator sees it: the port, the versioned codecs of entries and snapshots,
- * and the replica that applies entries. Nothing here knows how entries are replicated.
+ * The replicated log's interface, the versioned codecs for entries and snapshots, and the replica that applies entries.
+ * This package is independent of how entries are replicated.
  */
 @NullMarked
 package dev.concordat.coordinator.log;

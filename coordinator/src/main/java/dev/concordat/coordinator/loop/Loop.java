@@ -6,21 +6,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Repeats a step on a thread of its own until it is closed, and by nothing else: what a step throws, an {@link Error} no
- * less than an exception, is logged, and the step comes again after a pause. For work that begins each time from what is
- * true then, so that nothing which was half done can be believed. Thread-safe.
+ * Repeats a step on its own thread, and stops only when it is closed. Anything that a step throws, including an {@link
+ * Error}, is logged, and the step is repeated after a pause. Use it for work that starts from the current state each
+ * time, and so never relies on a half-finished step. Thread-safe.
  */
 public final class Loop implements AutoCloseable {
 
-    /** What is repeated; it waits by itself where it has to. */
+    /** The repeated work. It does its own waiting where necessary. */
     @FunctionalInterface
     public interface Step {
 
-        /** One round. */
+        /** Runs one iteration. */
         void run() throws InterruptedException;
     }
 
-    /** So that what fails each time does not fill the log and the processor. */
+    /** The pause after a failure, which keeps a persistent failure from flooding the log and the CPU. */
     static final Duration PAUSE = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(Loop.class);
@@ -36,12 +36,12 @@ public final class Loop implements AutoCloseable {
         this.thread = threads.unstarted(this::run);
     }
 
-    /** Begins at once, on a thread made by {@code threads}. */
+    /** Starts the loop immediately, on a thread created by {@code threads}. */
     public static Loop start(Thread.Builder threads, Step step) {
         return start(threads, step, () -> {});
     }
 
-    /** As above; {@code afterFailure} throws away what the step that failed may have left half done. */
+    /** Starts the loop with a cleanup action. {@code afterFailure} discards the partial work of a failed step. */
     public static Loop start(Thread.Builder threads, Step step, Runnable afterFailure) {
         Loop loop = new Loop(threads, step, afterFailure);
         loop.thread.start();
@@ -60,7 +60,7 @@ public final class Loop implements AutoCloseable {
         }
     }
 
-    /** What fails here is as little a reason to end as what failed before. */
+    /** Logs the failure and cleans up. A second failure here does not end the loop either. */
     private void recover(Throwable broken) {
         try {
             log.atError()

@@ -1,5 +1,6 @@
 /**
- * Background work that is repeated as long as the node runs, whatever a step of it throws. Knows nothing but the JDK.
+ * A background loop that repeats work for as long as the node runs, even if a step throws. It depends only on the JDK
+ * and the logging API.
  */
 @NullMarked
 package dev.concordat.coordinator.loop;

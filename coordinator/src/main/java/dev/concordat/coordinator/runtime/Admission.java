@@ -6,8 +6,8 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns new transactions away while this node is full. What has begun is never turned away, nor is whoever asks again.
- * Thread-safe.
+ * Rejects new transactions while this node is at capacity. Requests for a known transaction, including retries, are
+ * never rejected. Thread-safe.
  */
 public final class Admission {
 
@@ -15,7 +15,11 @@ public final class Admission {
     private final NodeVitals vitals;
     private final AdmissionLimiter workload;
 
-    /** @param mostUnfinished transactions under way, beyond which new ones are turned away */
+    /**
+     * Creates the admission check of a node.
+     *
+     * @param mostUnfinished the number of in-flight transactions at which new ones are rejected
+     */
     public Admission(int mostUnfinished, NodeVitals vitals, AdmissionLimiter workload) {
         this.mostUnfinished = mostUnfinished;
         this.vitals = vitals;
@@ -27,11 +31,12 @@ public final class Admission {
     }
 
     /**
-     * Lets a transaction begin or go on.
+     * Checks that a transaction may begin or continue.
      *
-     * @param own this node's own state
-     * @throws OverloadedException if too many are under way
-     * @throws NoRoomException if memory is short. A full disk is judged by the leader alone, as the others may have room
+     * @param own the state applied on this node
+     * @throws OverloadedException if too many transactions are in flight
+     * @throws NoRoomException if memory is low. Only the leader checks for a full disk, because other nodes may have
+     *     space
      */
     void admit(TransactionId id, CoordinatorState own) {
         NodeVitals.@Nullable Heap heap = vitals.heap();
@@ -39,11 +44,11 @@ public final class Admission {
     }
 
     /**
-     * Lets a transaction be aborted that may never have begun. That frees locks and prepared slots, and hardly any memory is
-     * kept of it: so half of what is kept free may be used for it.
+     * Checks that a possibly unknown transaction may be aborted. An abort frees locks and prepared slots and retains
+     * almost no memory, so it may use half of the memory reserve.
      *
-     * @throws OverloadedException if too many are under way
-     * @throws NoRoomException if memory is shorter than that
+     * @throws OverloadedException if too many transactions are in flight
+     * @throws NoRoomException if less than half of the reserve is free
      */
     void admitAbort(TransactionId id, CoordinatorState own) {
         NodeVitals.@Nullable Heap heap = vitals.heap();

@@ -8,30 +8,38 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Counts the calls that this node works on, so that it works on few at once and each of them is done soon. Whoever gets in
- * waits for those before him, so their number bounds the time in the queue, on a fast machine and on a slow one; and with
- * the size of a body it bounds the bytes. A burst waits at the door for a moment: what is over soon refuses nobody. Once it
- * has refused somebody, it is no burst, and no more work waits there than is inside.
- * Thread-safe.
+ * Admission control: limits how many requests this node processes concurrently, so that each finishes quickly. An
+ * accepted request waits for those ahead of it, so the limit bounds queueing time on fast and slow machines alike.
+ * Together with the maximum body size, it also bounds memory.
+ *
+ * <p>Excess requests wait briefly in an admission queue, which absorbs short bursts. After a rejection the node counts
+ * as overloaded, and the queue holds no more work than is being processed. Thread-safe.
  */
 public final class AdmissionLimiter {
 
-    /** So many keep two processors busy; with twice as many, each waits more than twice as long. */
+    /**
+     * The number of permits. It keeps two processors busy; twice as many would more than double each request's wait.
+     */
     static final int MOST_WORKED_ON = Math.max(64, 32 * Runtime.getRuntime().availableProcessors());
 
-    /** What one call may count for: with more it would have to wait until nearly all others are done. */
+    /** Maximum permits for one request. With more, it would have to wait until nearly all other requests are done. */
     public static final int MOST_OF_ONE = MOST_WORKED_ON / 2;
 
-    /** Calls that wait for participants, and take no work meanwhile but their bytes. */
+    /** Maximum number of requests that release their permits while waiting for participants, and use only memory. */
     static final int MOST_WAITING = 768;
 
-    /** Each has a thread, buffers and a place in the heap; others are refused at once. */
+    /**
+     * Length of the admission queue, where each request uses a thread, buffers and heap. Further requests are rejected
+     * immediately.
+     */
     static final int MOST_AT_THE_DOOR = MOST_WORKED_ON;
 
-    /** A fifth of a second more is noticed by nobody who would have to ask again after one. */
+    /**
+     * Maximum wait in the admission queue. It is short compared with the second after which a rejected client retries.
+     */
     private static final Duration PATIENCE = Duration.ofMillis(250);
 
-    /** For so long after a refusal a node counts as overloaded: who was refused stays away for as long at least. */
+    /** How long a node counts as overloaded after a rejection. A rejected client backs off for at least as long. */
     static final Duration OVERLOADED_FOR = Duration.ofSeconds(1);
 
     private final Places places = new Places();
@@ -41,7 +49,7 @@ public final class AdmissionLimiter {
     private final AtomicInteger placesWanted = new AtomicInteger();
     private final AtomicInteger waiting = new AtomicInteger();
 
-    /** How many the call has that the thread works on; none while it waits. */
+    /** The permits held by the current thread's request; zero while it waits for participants. */
     private final ThreadLocal<Integer> ofThread = ThreadLocal.withInitial(() -> 1);
 
     private volatile long overloadedUntil;
@@ -51,7 +59,9 @@ public final class AdmissionLimiter {
     }
 
     /**
-     * @param patience how long a call waits at the door
+     * Creates a limiter with the given timeout and clock.
+     *
+     * @param patience how long a request waits in the admission queue
      * @param nanos a monotonic clock
      */
     AdmissionLimiter(Duration patience, LongSupplier nanos) {
@@ -60,7 +70,7 @@ public final class AdmissionLimiter {
         this.overloadedUntil = nanos.getAsLong();
     }
 
-    /** Those that are free, first come, first served; fewer than none when calls that waited go on. */
+    /** The free permits, granted in FIFO order. The count can become negative when waiting requests resume. */
     private static final class Places extends Semaphore {
         private static final long serialVersionUID = 1L;
 
@@ -68,24 +78,27 @@ public final class AdmissionLimiter {
             super(MOST_WORKED_ON, true);
         }
 
-        /** Without waiting for them. */
+        /** Takes permits without waiting for them. */
         void take(int calls) {
             reducePermits(calls);
         }
     }
 
-    /** Whether a call may come in, after a short wait; if so, {@link #leave()} must follow. */
+    /** Tries to admit a request, waiting briefly. If this returns true, {@link #leave()} must follow. */
     public boolean enter() {
         return enter(1);
     }
 
-    /** The same for a call that is as much work as so many, {@link #MOST_OF_ONE} at most; {@link #leave(int)} must follow. */
+    /**
+     * Tries to admit a request that counts as {@code calls} requests, at most {@link #MOST_OF_ONE}. If this returns
+     * true, {@link #leave(int)} must follow.
+     */
     public boolean enter(int calls) {
         int callsBefore = atTheDoor.getAndIncrement();
         int placesBefore = placesWanted.getAndAdd(calls);
         try {
-            // Behind a door full of groups each would wait for all of its patience, and for as long as the overload
-            // lasts.
+            // During overload, limit the queue by permits instead of requests. In a queue full of batches, every
+            // request would wait for the full timeout for as long as the overload lasts.
             int before = nanos.getAsLong() - overloadedUntil < 0 ? placesBefore : callsBefore;
             boolean entered =
                     before < MOST_AT_THE_DOOR && places.tryAcquire(calls, patience.toMillis(), TimeUnit.MILLISECONDS);
@@ -113,17 +126,20 @@ public final class AdmissionLimiter {
         places.release(calls);
     }
 
-    /** Whether there is nobody with whom the one that is worked on could share anything. */
+    /** Whether at most one request is in progress, so that there is no other request to batch it with. */
     public boolean isOneCallAtMost() {
         return places.availablePermits() >= MOST_WORKED_ON - 1;
     }
 
-    /** Why nobody gets in. */
+    /** Creates the exception for a rejected request. */
     public static OverloadedException full() {
         return new OverloadedException(MOST_WORKED_ON + " requests are in progress on this node");
     }
 
-    /** Works on the calling thread for a call that got in with others: it has no place of its own yet, and is not refused any more. */
+    /**
+     * Runs work on the calling thread for a request that was admitted in a batch. It takes a permit of its own for that
+     * time, and cannot be rejected.
+     */
     public <T> T alsoWorkOn(Supplier<T> work) {
         places.take(1);
         try {
@@ -133,7 +149,7 @@ public final class AdmissionLimiter {
         }
     }
 
-    /** Waits for others on the calling thread, and lets as many other calls in for so long as this one has places. */
+    /** Runs a blocking wait on the calling thread, and releases the request's permits to other requests meanwhile. */
     public <T> T whileWaiting(Supplier<T> wait) {
         if (waiting.incrementAndGet() > MOST_WAITING) {
             waiting.decrementAndGet();

@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes on what the log says to everyone who has subscribed. A listener that comes late is told at once whether this
- * node leads, so it does not matter that the log is open before its listeners exist.
+ * Forwards the log's events to all subscribed listeners. A late subscriber is notified immediately if this node is the
+ * leader, so the log may be opened before its listeners exist.
  */
 public final class AppliedFeed implements LogObserver {
 

@@ -5,21 +5,22 @@ import dev.concordat.coordinator.transaction.Effect;
 import java.util.List;
 
 /**
- * Told what was applied, in order and one call at a time. Called on the thread that applies entries: must return at once
- * and must not throw.
+ * Receives applied entries and leadership changes, in order and one at a time. Callbacks run on the thread that applies
+ * entries, so they must return immediately and must not throw.
  */
 public interface AppliedListener {
 
-    /** An entry was applied on this node. */
+    /** Called after an entry was applied on this node. */
     void applied(List<Effect> effects, CoordinatorState after);
 
     /**
-     * This node leads and has applied all earlier entries: what is outstanding is to be computed from the state.
+     * Called when this node is the leader and has applied all earlier entries. The listener must compute outstanding
+     * work from the state.
      *
-     * @param state everything applied so far
+     * @param state the state after all entries applied so far
      */
     void leading(CoordinatorState state);
 
-    /** This node does not lead, or not any more. May be told repeatedly. */
+    /** Called when this node is not, or is no longer, the leader. May be called repeatedly. */
     void notLeading();
 }

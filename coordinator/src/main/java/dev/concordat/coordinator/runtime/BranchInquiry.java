@@ -6,10 +6,10 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant's question about a branch that it has prepared.
+ * A participant's query for the outcome of a branch that it has prepared.
  *
- * @param expired it has waited longer than its timeout by its own clock
- * @param participant who asks; null if that was not said
+ * @param expired whether the branch has waited longer than its timeout, by the participant's clock
+ * @param participant the inquiring participant, or null if the request did not name it
  */
 public record BranchInquiry(
         TransactionId transaction,

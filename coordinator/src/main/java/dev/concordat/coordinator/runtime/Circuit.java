@@ -1,12 +1,12 @@
 package dev.concordat.coordinator.runtime;
 
-/** Whether calls to a target are let through. */
+/** The state of a target's circuit breaker. */
 public enum Circuit {
-    /** All of them. */
+    /** All calls are allowed. */
     CLOSED("closed"),
-    /** None for the moment: it was out of reach too often. */
+    /** No calls are allowed for now, because the target was unreachable too often. */
     OPEN("open"),
-    /** A few, to see whether it is back. */
+    /** A few calls are allowed, to test whether the target has recovered. */
     HALF_OPEN("half-open");
 
     private final String wireName;

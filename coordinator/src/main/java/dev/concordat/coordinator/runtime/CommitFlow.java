@@ -4,7 +4,7 @@ import dev.concordat.coordinator.transaction.Reply;
 import java.time.InstantSource;
 import org.jspecify.annotations.Nullable;
 
-/** Brings a transaction to its decision, doing on the calling thread what its {@link CommitPlan} says. */
+/** Drives a commit request to its decision by executing the steps of its {@link CommitPlan} on the calling thread. */
 final class CommitFlow {
 
     private final LogAccess log;
@@ -17,7 +17,7 @@ final class CommitFlow {
         this.clock = clock;
     }
 
-    /** Begins it, and waits for nothing: most commits are one entry, which is on its way then. */
+    /** Starts the commit without blocking. Most commits need only one entry, which is in flight when this returns. */
     PendingCall<Reply> begin(CommitOrder order) {
         CommitPlan plan = new CommitPlan(order, System.nanoTime());
         CommitPlan.Step first = plan.start();
@@ -30,7 +30,7 @@ final class CommitFlow {
         private final CommitOrder order;
         private final CommitPlan plan;
         private CommitPlan.Step next;
-        /** That of the next step, until its reply is taken. */
+        /** The pending entry of the next step, until its reply is consumed. */
         private @Nullable PendingCall<Reply> entry;
 
         private Deciding(CommitOrder order, CommitPlan plan, CommitPlan.Step next, @Nullable PendingCall<Reply> entry) {

@@ -9,14 +9,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A caller's wish to commit.
+ * A caller's request to commit.
  *
- * @param branches to be added to those enlisted; may be empty
- * @param votingTimeout bound of the voting round, where one is needed
- * @param awaitCompletion how long to wait for the branches once it is decided; zero to answer with the decision
- * @param owner whose transaction it is to be, or must be; null for nobody in particular
- * @param operator who wishes it as an operator, which counts for everybody's transactions; else null
- * @param trace of which the call is part; null for none
+ * @param branches branches to add to the enlisted ones; may be empty
+ * @param votingTimeout the timeout of the voting round, if one is needed
+ * @param awaitCompletion how long to wait for the branches after the decision; zero returns right after the decision
+ * @param owner the principal that will own, or must own, the transaction; null for no particular principal
+ * @param operator the caller's name if it acts as an operator, who may decide any transaction; otherwise null
+ * @param trace the trace that the request belongs to, or null
  */
 public record CommitOrder(
         TransactionId id,
@@ -30,17 +30,17 @@ public record CommitOrder(
         branches = List.copyOf(branches);
     }
 
-    /** A wish of nobody in particular. */
+    /** Creates a request without owner, operator or trace. */
     public CommitOrder(TransactionId id, List<BranchSpec> branches, Duration votingTimeout, Duration awaitCompletion) {
         this(id, branches, votingTimeout, awaitCompletion, null, null, null);
     }
 
-    /** The same wish of somebody else, who asks as part of a trace. */
+    /** Returns a copy with the given owner, operator and trace. */
     CommitOrder of(@Nullable String other, @Nullable String asOperator, @Nullable TraceParent asPartOf) {
         return new CommitOrder(id, branches, votingTimeout, awaitCompletion, other, asOperator, asPartOf);
     }
 
-    /** The command with these branches. */
+    /** Creates the commit command with these branches. */
     Command.DecideCommit commit(List<BranchSpec> voted) {
         return new Command.DecideCommit(id, voted, owner, operator, trace);
     }

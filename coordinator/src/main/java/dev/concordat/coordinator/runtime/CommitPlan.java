@@ -20,32 +20,34 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One wish to commit on its way to the decision: what came of a step goes in, the next step comes out. A list that
- * carries all votes costs one entry and nothing else. Everything else is rehearsed first on a state that is certain to be
- * recent: the core is pure, so applying the command to a copy tells whether votes are missing, or whether the answer
- * stands already, without writing. Pure but for its own fields; not thread-safe.
+ * Decides the steps that take one commit request to its decision. Each method takes the result of a step and returns
+ * the next step. Pure except for its own fields, and not thread-safe.
+ *
+ * <p>A branch list that carries all votes costs one entry and nothing else. Any other request first gets a dry run on
+ * the result of a linearizable read. The state machine is pure, so applying the command to a copy shows, without a
+ * write, whether votes are missing or the result is already determined.
  */
 final class CommitPlan {
 
-    /** What is to be done next. */
+    /** The next action for the runner. */
     sealed interface Step {
 
-        /** Put the command through the log, then {@link #applied}, or {@link #refusedForSpace}. */
+        /** Apply the command through the log, then call {@link #applied} or {@link #refusedForSpace}. */
         record Apply(Command command) implements Step {}
 
-        /** Get a state that is certain to be recent, then {@link #read}. */
+        /** Perform a linearizable read, then call {@link #read}. */
         record Read() implements Step {}
 
-        /** Ask these branches for their votes {@link #within} its bound, then {@link #voted}. */
+        /** Request the votes of these branches with the timeout from {@link #within}, then call {@link #voted}. */
         record Ask(List<Branch> branches) implements Step {}
 
-        /** Over: this is the answer. */
+        /** Finished: return this reply. */
         record Answer(Reply reply) implements Step {}
     }
 
     private enum Stage {
         PROPOSING,
-        /** With the caller's own words, after which there is no other proposal. */
+        /** Proposing the caller's original branch list. No further proposal follows. */
         PROPOSING_LAST,
         ABORTING,
         ABORTING_LAST
@@ -61,7 +63,11 @@ final class CommitPlan {
     private boolean boundByDeadline;
     private RoundResult.@Nullable Failed failed;
 
-    /** @param nanos now, by a monotonic clock */
+    /**
+     * Creates the plan for one request.
+     *
+     * @param nanos the current time of a monotonic clock
+     */
     CommitPlan(CommitOrder order, long nanos) {
         this.order = order;
         this.votingEnd = nanos + order.votingTimeout().toNanos();
@@ -72,7 +78,7 @@ final class CommitPlan {
         return propose(proposal);
     }
 
-    /** Applies the command unless a rehearsal shows that it would change nothing. */
+    /** Applies the command unless a dry run shows that it would change nothing. */
     private Step propose(Command.DecideCommit command) {
         proposal = command;
         return carriesAllVotes(command) ? new Step.Apply(command) : new Step.Read();
@@ -83,7 +89,7 @@ final class CommitPlan {
                 && command.branches().stream().anyMatch(branch -> branch.vote() == Vote.PREPARED);
     }
 
-    /** The command of the last step has been applied. */
+    /** Handles the reply to the command of the last step. */
     Step applied(Reply reply) {
         return switch (stage) {
             case PROPOSING, PROPOSING_LAST -> proposed(reply);
@@ -93,10 +99,10 @@ final class CommitPlan {
     }
 
     /**
-     * The command was refused because the disk is nearly full. What stands already needs no space: whoever asks again is
-     * told.
+     * Handles a command that was rejected because the disk is nearly full. Returning an existing decision needs no
+     * space, so a repeated request still gets it.
      *
-     * @throws NoRoomException if nothing can be done about it
+     * @throws NoRoomException if the request cannot be served without a write
      */
     Step refusedForSpace(NoRoomException refusal) {
         boolean rehearsed = full != null || !carriesAllVotes(proposal);
@@ -107,7 +113,11 @@ final class CommitPlan {
         return new Step.Read();
     }
 
-    /** @throws NoRoomException if the log has no space and nothing stands yet */
+    /**
+     * Handles the result of a read by making the dry run.
+     *
+     * @throws NoRoomException if the log has no space and there is no decision yet
+     */
     Step read(CoordinatorState recent, long wallMillis) {
         Reply rehearsed =
                 Protocol.apply(recent, proposal, new LogTime(wallMillis)).reply();
@@ -133,7 +143,7 @@ final class CommitPlan {
             return new Step.Answer(reply);
         }
         if (asked && isConflict(reply)) {
-            // Another round of the same transaction decided on other votes meanwhile: the caller's own words count.
+            // A concurrent round of this transaction decided with other votes. Use the caller's original list.
             stage = Stage.PROPOSING_LAST;
             return propose(order.commit(order.branches()));
         }
@@ -145,9 +155,9 @@ final class CommitPlan {
     }
 
     /**
-     * The bound of the voting round that is to begin.
+     * Returns the timeout for the voting round that is about to start.
      *
-     * @param applied what this node has applied
+     * @param applied the state applied on this node
      */
     Duration within(CoordinatorState applied, long wallMillis, long nanos) {
         Duration within = Duration.ofNanos(votingEnd - nanos);
@@ -160,7 +170,7 @@ final class CommitPlan {
         return within.isNegative() ? Duration.ZERO : within;
     }
 
-    /** The voting round is over. */
+    /** Handles the result of the voting round. */
     Step voted(RoundResult round) {
         List<BranchSpec> named = withVotes(proposal.branches(), missing, round.votes());
         if (round instanceof RoundResult.Failed failure) {
@@ -183,7 +193,7 @@ final class CommitPlan {
                 : failure.reason();
     }
 
-    /** The round's votes contradict what was enlisted meanwhile: then the caller's own words have to do. */
+    /** Aborts with the caller's original list, because the round's votes conflict with a concurrent enlistment. */
     private Step abortInOwnWords() {
         RoundResult.Failed failure = failed;
         if (failure == null) {

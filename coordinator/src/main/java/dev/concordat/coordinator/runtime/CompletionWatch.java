@@ -15,29 +15,33 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
-/** Lets callers wait until every branch of a decided transaction has ended, on whichever node they asked. */
+/** Lets callers on any node wait until every branch of a decided transaction has ended. */
 public final class CompletionWatch implements AppliedListener {
 
     private final StateView states;
     private final BooleanSupplier isAskedByOthers;
     private final Map<TransactionId, CompletableFuture<Finished>> watched = new ConcurrentHashMap<>();
 
-    /** Nobody asks other nodes. */
+    /** Creates a watch for a node that receives no forwarded requests. */
     public CompletionWatch(StateView states) {
         this(states, () -> false);
     }
 
-    /** @param isAskedByOthers whether other nodes pass on to this one what they are asked */
+    /**
+     * Creates a watch that also takes callers on other nodes into account.
+     *
+     * @param isAskedByOthers whether other nodes forward requests to this node
+     */
     public CompletionWatch(StateView states, BooleanSupplier isAskedByOthers) {
         this.isAskedByOthers = isAskedByOthers;
         this.states = states;
     }
 
     /**
-     * Waits on the calling thread.
+     * Blocks the calling thread until the transaction has completed.
      *
-     * @param within at most this long
-     * @return the transaction completed, or as it stood last when the time was over
+     * @param within the maximum time to wait
+     * @return the completed transaction, or its latest state if the wait timed out
      */
     public Decided await(Decided transaction, Duration within) {
         if (transaction instanceof Finished || within.isZero()) {
@@ -58,12 +62,12 @@ public final class CompletionWatch implements AppliedListener {
         } catch (ExecutionException e) {
             throw new IllegalStateException("a completion never fails", e);
         } finally {
-            // Another waiter of the same transaction keeps the future it holds, and reads the state when time is over.
+            // Another waiter for the same transaction keeps its future, and reads the state when it times out.
             watched.remove(transaction.id(), completion);
         }
     }
 
-    /** Whether anybody waits on this node, or may be waiting on another. */
+    /** Whether a caller is waiting on this node, or may be waiting on another node. */
     public boolean isAwaited() {
         return !watched.isEmpty() || isAskedByOthers.getAsBoolean();
     }

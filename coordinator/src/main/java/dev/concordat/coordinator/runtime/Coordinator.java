@@ -23,11 +23,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Everything that can be asked of a coordinator node. Every node answers every call; what it answers has been applied
- * there. Methods block, so call them on virtual threads; safe for use by many.
+ * The operations of a coordinator node. Every node serves every call, and returns only results that it has applied.
+ * Methods block, so call them on virtual threads. Thread-safe.
  *
- * <p>All of them may throw {@link UnavailableException} and {@link OverloadedException} (nothing was decided by the call)
- * and, where they write, {@link IndeterminateException} (nothing is promised; ask again with the same content).
+ * <p>All methods may throw {@link UnavailableException} and {@link OverloadedException}, in which case the call decided
+ * nothing. Methods that write may also throw {@link IndeterminateException}, in which case the outcome is unknown and
+ * the caller should retry with the same content.
  */
 public final class Coordinator {
 
@@ -41,7 +42,9 @@ public final class Coordinator {
     private final Admission admission;
 
     /**
-     * @param admission of new transactions
+     * Creates the coordinator of a node.
+     *
+     * @param admission decides whether new transactions are accepted
      */
     public Coordinator(
             LogAccess log,
@@ -65,10 +68,10 @@ public final class Coordinator {
     }
 
     /**
-     * Begins a transaction under a new identifier.
+     * Begins a transaction with a new id.
      *
-     * @param timeout until its deadline, cut to the cluster's {@code max-lifetime}
-     * @throws RestoredException if nothing can be begun yet after a restore
+     * @param timeout the time until its deadline, capped at the cluster's {@code max-lifetime}
+     * @throws RestoredException if transactions cannot begin yet after a restore
      */
     public Reply begin(@Nullable String name, Duration timeout, Requester asker) {
         TransactionId id = ids.next();
@@ -90,9 +93,9 @@ public final class Coordinator {
     }
 
     /**
-     * Decides, asking for missing votes, and waits for the completion of a commit as ordered.
+     * Decides the transaction, requesting any missing votes, and waits for a commit to complete if the order says so.
      *
-     * @return {@link Reply.Accepted} with whatever was decided, commit or abort, or a rejection
+     * @return {@link Reply.Accepted} with the decision, commit or abort, or a rejection
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
      */
     public Reply commit(CommitOrder order, Requester asker) {
@@ -100,14 +103,15 @@ public final class Coordinator {
     }
 
     /**
-     * Begins {@link #commit}, so that several can be begun at once and share an entry. Waits for nothing.
+     * Starts {@link #commit} without blocking, so that several commits can be started together and share an entry.
      *
-     * @throws RuntimeException as {@link #commit}, if it cannot even begin; whatever else it throws comes with its end
+     * @throws RuntimeException like {@link #commit}, if the commit cannot even start. Later failures are thrown when
+     *     the pending call is ended
      */
     public PendingCall<Reply> beginCommit(CommitOrder order, Requester asker) {
         requireLevelFor(order.branches());
         admission.admit(order.id(), log.applied());
-        // Whether its name may be written, a node that has just started has to ask the others.
+        // A node that has just started must query the cluster before it may write the caller's name.
         boolean settled = names.isSettled(asker.principal());
         return new CommitCall(
                 order, asker, settled ? commits.begin(orderOf(order, asker.principal(), null, asker)) : null);
@@ -148,7 +152,7 @@ public final class Coordinator {
     }
 
     private Reply completed(CommitOrder order, Reply reply) {
-        // An abort is answered as soon as it is decided: there is nothing that the caller could be waiting for.
+        // An abort returns as soon as it is decided, because the caller has nothing to wait for.
         if (!order.awaitCompletion().isZero()
                 && reply instanceof Reply.Accepted accepted
                 && accepted.transaction() instanceof Decided decided
@@ -161,8 +165,8 @@ public final class Coordinator {
     }
 
     /**
-     * Decides to abort, durably, also for an identifier never seen. What an operator aborts so belongs to nobody: whoever
-     * was about to commit it is told.
+     * Decides to abort. The decision is durable even for an unknown id. An unknown transaction that an operator aborts
+     * gets no owner, so that the caller that was about to commit it receives the abort.
      *
      * @param text the caller's reason, for the timeline
      * @throws LevelTooLowException if a branch is held by an instance, and not every node can read that
@@ -176,12 +180,12 @@ public final class Coordinator {
                 id, AbortReason.REQUESTED, text, branches, owner, operator, writable(asker.trace())));
     }
 
-    /** The transaction as it is, or the rejection that says why it cannot be shown. */
+    /** Returns the current state of the transaction, or a rejection that explains why it is not available. */
     public Reply find(TransactionId id) {
         return found(log.read(), id, clock.millis());
     }
 
-    /** What a state says of a transaction to whoever wants to see it. Pure. */
+    /** Computes the reply to a lookup of the transaction in the given state. Pure. */
     static Reply found(CoordinatorState recent, TransactionId id, long wallMillis) {
         GlobalTransaction known = recent.table().find(id);
         if (known != null) {
@@ -200,26 +204,26 @@ public final class Coordinator {
         return query.run(log.read(), clock.instant());
     }
 
-    /** Answers in the order of the inquiries. */
+    /** Returns the outcomes in the order of the inquiries. */
     public List<Outcome> outcomes(List<BranchInquiry> asked) {
         return inquiries.answer(asked);
     }
 
-    /** The branches for which {@link #outcomes} returned {@code pending} on this node. */
+    /** Returns the branches for which {@link #outcomes} returned {@code pending} on this node. */
     public UndecidedBranches undecided() {
         return inquiries.undecided();
     }
 
     /**
-     * Delivers at once whatever is outstanding.
+     * Retries the transaction's outstanding deliveries immediately.
      *
-     * @param operator who wants it
+     * @param operator the requesting operator
      */
     public Reply retry(TransactionId id, String operator) {
         return log.apply(new Command.Retry(id, names.writable(operator)));
     }
 
-    /** Writes down what an operator does to the cluster, unless some node could not read that yet. */
+    /** Records an operator's action on the cluster, unless some node could not read the entry yet. */
     public void record(Command.RecordAction action) {
         if (names.writable(action.operator()) != null) {
             log.apply(action);
@@ -230,7 +234,7 @@ public final class Coordinator {
         return log.apply(new Command.Resolve(id, branch, resolution));
     }
 
-    /** Registers an instance or renews its lease; {@link #canRead} must be true of it. */
+    /** Registers an instance or renews its lease. {@link #canRead} must be true for the registration. */
     public Reply register(Command.Register registration) {
         return log.apply(registration);
     }
@@ -238,7 +242,7 @@ public final class Coordinator {
     /** Whether every node can read the registration. Waits briefly for the feature level of a cluster that has just started. */
     public boolean canRead(Command.Register registration) {
         int needed = FeatureLevels.neededBy(registration);
-        // A node without a leader, or one that is catching up, must not pass for an old version: the read fails or
+        // A node that has no leader or is catching up must not be mistaken for an old version, so the read fails or
         // waits.
         return needed <= log.applied().nodes().level()
                 || needed <= log.read().nodes().level()
@@ -261,27 +265,27 @@ public final class Coordinator {
         return log.apply(new Command.RaiseLevel(level, members));
     }
 
-    /** A state that contains everything acknowledged before this call. */
+    /** Performs a linearizable read: the state contains everything acknowledged before this call. */
     public CoordinatorState read() {
         return log.read();
     }
 
-    /** Address of the node that leads, as this node knows it now; null if it does not. */
+    /** Returns the URL of the leader as currently known to this node, or null if it is unknown. */
     public @Nullable String leader() {
         return log.leader();
     }
 
-    /** The same if another node leads; null if this one does, or nobody is known to. */
+    /** Returns the URL of the leader if that is another node, or null if it is this node or unknown. */
     public @Nullable String otherLeader() {
         return log.otherLeader();
     }
 
-    /** This node's own state, at once; for bounds and gauges, not for answers. */
+    /** Returns the state applied on this node without blocking. Use it for limits and gauges, not for responses. */
     public CoordinatorState applied() {
         return log.applied();
     }
 
-    /** The trace as it may be written: itself, or null while some node could not read it. */
+    /** Returns the trace, or null while some node could not read it. */
     private @Nullable TraceParent writable(@Nullable TraceParent trace) {
         return log.applied().nodes().level() < FeatureLevels.neededByTraces() ? null : trace;
     }

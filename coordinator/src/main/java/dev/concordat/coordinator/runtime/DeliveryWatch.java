@@ -20,9 +20,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets callers wait until every participant has carried out a commit, so that whoever reads next sees it. The leader knows that as
- * soon as they answer, some entries before the log says so ({@link CompletionWatch}); other nodes learn it from the log.
- * Thread-safe.
+ * Lets callers wait until every participant has executed a commit, so that subsequent reads see it. The leader knows
+ * this as soon as the participants respond, a few entries before the log records it ({@link CompletionWatch}). Other
+ * nodes learn it from the log. Thread-safe.
  */
 public final class DeliveryWatch implements AppliedListener {
 
@@ -40,13 +40,14 @@ public final class DeliveryWatch implements AppliedListener {
     }
 
     /**
-     * Begins a commit, and answers it when it is carried out, or as it stands after {@link AwaitHeader#LONGEST}.
+     * Starts a commit whose reply is returned once the commit has been executed, or with the current state after {@link
+     * AwaitHeader#LONGEST}.
      *
-     * @param commit begins it; what it throws is thrown
+     * @param commit starts the commit; its exceptions are propagated
      */
     public PendingCall<Reply> watch(TransactionId id, Supplier<PendingCall<Reply>> commit) {
         long until = System.nanoTime() + longest;
-        // Before it is decided: participants may be faster than the thread of the caller.
+        // Register before the decision, because the participants may be faster than the caller's thread.
         CompletableFuture<Decided> end = watched.computeIfAbsent(id, fresh -> new CompletableFuture<>());
         boolean begun = false;
         try {
@@ -60,15 +61,15 @@ public final class DeliveryWatch implements AppliedListener {
         }
     }
 
-    /** Whether anybody waits for it. */
+    /** Whether a caller is waiting for the transaction. */
     public boolean isWatched(TransactionId id) {
         return watched.containsKey(id);
     }
 
     /**
-     * Each participant has answered that it has done as decided.
+     * Reports that every participant has confirmed that it executed the commit.
      *
-     * @param transaction as the log has it now
+     * @param transaction the transaction as currently recorded in the log
      */
     public void carriedOut(Committing transaction, LogTime now) {
         end(transaction.carriedOut(now));
@@ -111,7 +112,10 @@ public final class DeliveryWatch implements AppliedListener {
             this.until = until;
         }
 
-        /** Whoever is not done yet is left for {@link #end}: others of the same call may have more to do than to wait. */
+        /**
+         * Leaves the wait for participants to {@link #end}, because other commits of the same batch may have work to
+         * do.
+         */
         @Override
         public @Nullable Reply soon() {
             boolean isOver = true;

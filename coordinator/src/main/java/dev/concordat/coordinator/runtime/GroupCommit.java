@@ -28,28 +28,31 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Natural group commit: a command that finds the log idle goes out at once, with those that came at the same moment; those
- * that come while entries are being flushed wait together and share the next one. So the size of a group follows the load,
- * and nobody waits for a group to fill but commands that nobody waits for.
+ * Batches commands into log entries (group commit). If the log is idle, a command is appended immediately, together
+ * with any that arrived at the same moment. Commands that arrive while entries are being flushed wait and share the
+ * next entry. The batch size therefore follows the load, and only commands without a waiting caller are delayed to fill
+ * a batch.
  */
 public final class GroupCommit implements Proposer {
 
-    /** Commands waiting for an entry; beyond it callers are turned away. */
+    /** Maximum number of commands waiting for an entry. Further commands are rejected. */
     static final int MAX_WAITING = 10_000;
 
-    /** Commands in one entry. */
+    /** Maximum number of commands in one entry. */
     static final int MAX_GROUP = 256;
 
     /**
-     * Entries on their way at once, about: one is flushed while the next one travels. Each more makes all of them smaller, and
-     * an entry costs a cluster more than the commands in it.
+     * Approximate maximum of entries in flight: one is flushed while the next is sent. A higher limit makes all entries
+     * smaller, and an entry's overhead costs the cluster more than its commands.
      */
     static final int MAX_ENTRIES_UNDER_WAY = 2;
 
-    /** How long a command that nobody waits for may wait for others. */
+    /** How long a command without a waiting caller may be delayed to share an entry. */
     static final Duration PATIENCE = Duration.ofMillis(50);
 
-    /** Longer than any log takes; so that a bug in it makes nobody wait for ever. */
+    /**
+     * Timeout of an append. It is longer than any log takes, and keeps a bug in the log from blocking callers forever.
+     */
     private static final Duration BOUND = Duration.ofMinutes(1);
 
     private final ReplicatedLog log;
@@ -62,13 +65,19 @@ public final class GroupCommit implements Proposer {
     private final Duration bound;
     private final AtomicBoolean looksLater = new AtomicBoolean();
 
-    /** Whether what waits is worth an entry. Set after a command is added and taken before any is, so none is left behind. */
+    /**
+     * Whether the waiting commands justify an entry. Set after a command is added and cleared before any is removed, so
+     * that no command is left behind.
+     */
     private final AtomicBoolean isDue = new AtomicBoolean();
 
     /**
-     * @param gatherer runs what sends the commands that wait. If it lets other threads go first that are ready to run, their
+     * Creates a proposer that appends to the given log.
+     *
+     * @param gatherer runs the task that sends the waiting commands. If it lets other runnable threads go first, their
      *     commands share the entry
-     * @param isAlone whether whoever begins to wait is the only one here, with whom nobody else will share an entry
+     * @param isAlone whether a caller that starts to wait is the only one, so that no other command will share its
+     *     entry
      */
     public GroupCommit(ReplicatedLog log, Executor gatherer, BooleanSupplier isAlone) {
         this(
@@ -80,8 +89,10 @@ public final class GroupCommit implements Proposer {
     }
 
     /**
-     * @param later the same after {@link #PATIENCE}
-     * @param bound after which what became of an entry counts as unknown
+     * Creates a proposer with explicit timing.
+     *
+     * @param later like {@code gatherer}, but delayed by {@link #PATIENCE}
+     * @param bound the timeout after which the outcome of an entry counts as unknown
      */
     GroupCommit(ReplicatedLog log, Executor gatherer, BooleanSupplier isAlone, Executor later, Duration bound) {
         this.log = log;
@@ -126,7 +137,7 @@ public final class GroupCommit implements Proposer {
     }
 
     private CompletableFuture<Reply> add(Command command) {
-        // In an entry it would take the commands of others with it.
+        // Reject it here, because in an entry it would also fail the other commands.
         if (FeatureLevels.neededBy(command) > log.applied().nodes().level()) {
             return CompletableFuture.failedFuture(
                     new UnavailableException("not every node can read this command yet", null));
@@ -139,7 +150,7 @@ public final class GroupCommit implements Proposer {
         return answer;
     }
 
-    /** Once for all who come until it runs. */
+    /** Schedules one send for all commands that arrive before it runs. */
     private void sendBy(Executor executor, AtomicBoolean isOnItsWay) {
         if (waiting.isEmpty() || !isOnItsWay.compareAndSet(false, true)) {
             return;
@@ -167,7 +178,7 @@ public final class GroupCommit implements Proposer {
                 try {
                     append(group);
                 } catch (RuntimeException | Error broken) {
-                    // They are in no queue any more: nobody else would answer them.
+                    // The commands have left the queue, so nothing else would complete them.
                     answer(group, null, broken);
                 }
             }
@@ -181,7 +192,7 @@ public final class GroupCommit implements Proposer {
                 try {
                     ended(group, replies, failure);
                 } catch (RuntimeException | Error broken) {
-                    // Nobody may wait for ever; whoever has an answer already keeps it.
+                    // No caller may wait forever. Futures that are already complete keep their result.
                     answer(group, null, broken);
                 } finally {
                     underWay.decrementAndGet();
@@ -206,10 +217,13 @@ public final class GroupCommit implements Proposer {
         }
     }
 
-    /** A log that throws instead of failing must not take the callers with it, nor their place among those under way. */
+    /**
+     * Appends the batch. An exception from the log becomes a failed future, so that the callers get a result and the
+     * in-flight slot is released.
+     */
     private CompletableFuture<List<Reply>> appended(List<Waiting> group) {
         try {
-            // A copy, as the log may count by the end of its own.
+            // Use a copy, because the log may rely on the completion of its own future for counting.
             return log.append(group.stream().map(Waiting::command).toList())
                     .copy()
                     .orTimeout(bound.toMillis(), TimeUnit.MILLISECONDS);
@@ -219,8 +233,9 @@ public final class GroupCommit implements Proposer {
     }
 
     /**
-     * What finishes earlier work has only shared the entry, and goes out anew without the rest. Whether memory is short or the disk is
-     * full is not told: the former is tried first, where there is something that would take some. Each group is smaller than before.
+     * Rejects the new work in a batch, and appends the commands that finish existing work again without it. The failure
+     * does not indicate whether memory or disk space is low, so memory is assumed first if any command would use some.
+     * Each retried batch is smaller than the previous one.
      */
     private void refuseNewWork(List<Waiting> group, Throwable failure) {
         CoordinatorState state = log.applied();
@@ -269,7 +284,7 @@ public final class GroupCommit implements Proposer {
         if (cause instanceof TimeoutException) {
             return new IndeterminateException("the log did not respond", cause);
         }
-        // Whatever else it was, the entry may have been written.
+        // After any other failure, the entry may have been written.
         return new IndeterminateException("the log failed in an unknown way", cause);
     }
 

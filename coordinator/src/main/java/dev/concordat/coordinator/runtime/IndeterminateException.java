@@ -3,8 +3,8 @@ package dev.concordat.coordinator.runtime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The command may or may not have been applied, or may be later. Nothing is promised; commands are idempotent, so the
- * caller may ask again with the same content, and must not take this for a failure.
+ * The outcome of a command is unknown: it may have been applied, may be applied later, or may never be. The caller must
+ * not treat this as a failure. Commands are idempotent, so it may retry with the same content.
  */
 public final class IndeterminateException extends RuntimeException {
 

@@ -6,18 +6,19 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
 
-/** What can be told to participants in doubt from a state, and what needs an entry first (protocol.md: Asking). Pure. */
+/** Decides which inquiries a state can resolve, and which need a log entry first (protocol.md: Asking). Pure. */
 final class InquiryChecks {
 
     private InquiryChecks() {}
 
-    /** What the state can tell the one who asks. */
+    /** Returns the outcome that follows from the state alone. */
     static Outcome outcome(CoordinatorState recent, BranchInquiry inquiry) {
         return recent.outcomeOf(inquiry.transaction(), inquiry.branch(), inquiry.participant());
     }
 
     /**
-     * Whether log time has to catch up before age is judged by it, since it stands still while nothing is written.
+     * Whether log time must be advanced before it is used to check an id's age. Log time does not advance while nothing
+     * is written.
      *
      * @param wallMillis this node's clock
      */
@@ -25,7 +26,7 @@ final class InquiryChecks {
         return inquiries.stream().anyMatch(inquiry -> looksForgotten(recent, inquiry.transaction(), wallMillis));
     }
 
-    /** By this node's clock, and not yet by the log's. */
+    /** Whether the id is forgotten by this node's clock, but not yet by log time. */
     private static boolean looksForgotten(CoordinatorState recent, TransactionId id, long wallMillis) {
         Duration age = Duration.ofMillis(wallMillis - id.createdAtMillis());
         return recent.table().find(id) == null
@@ -34,7 +35,7 @@ final class InquiryChecks {
                 && age.compareTo(recent.policy().maxLifetime()) > 0;
     }
 
-    /** Whether the answer has to be an entry's, because the state knows nothing and the branch has waited too long. */
+    /** Whether the outcome needs a log entry, because the transaction is unknown and the branch has waited too long. */
     static boolean needsEntry(CoordinatorState recent, BranchInquiry inquiry) {
         return inquiry.expired()
                 && outcome(recent, inquiry) == Outcome.PENDING

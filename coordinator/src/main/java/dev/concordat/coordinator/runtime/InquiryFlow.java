@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers participants in doubt, doing on the calling thread what their {@link InquiryPlan} says. */
+/** Serves inquiries about in-doubt branches by executing the steps of an {@link InquiryPlan} on the calling thread. */
 final class InquiryFlow {
 
     private final LogAccess log;
@@ -53,7 +53,7 @@ final class InquiryFlow {
         return replies.stream().map(CompletableFuture::join).toList();
     }
 
-    /** Empty if it failed, however it did. */
+    /** Maps any failure to an empty result. */
     static CompletableFuture<Optional<Reply>> replied(CompletableFuture<Reply> submitted) {
         return submitted.handle((reply, failure) -> failure == null ? Optional.of(reply) : Optional.empty());
     }

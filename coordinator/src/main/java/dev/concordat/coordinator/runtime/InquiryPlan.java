@@ -10,25 +10,28 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One call of participants in doubt on its way to its answer: from a state that is certain to be recent, and where that
- * state knows nothing, by entries (protocol.md: Asking). No abort is told from one node's own knowledge alone. What came of a step
- * goes in, the next step comes out. Pure but for its own fields; not thread-safe.
+ * Decides the steps that resolve one request's inquiries about in-doubt branches. It uses a linearizable read, and log
+ * entries for transactions unknown to that state (protocol.md: Asking). Abort is never returned on the basis of one
+ * node's local state alone.
+ *
+ * <p>Each method takes the result of a step and returns the next step. Pure except for its own fields, and not
+ * thread-safe.
  */
 final class InquiryPlan {
 
-    /** What is to be done next. A step that fails ends the call. */
+    /** The next action for the runner. A failed step ends the request. */
     sealed interface Step {
 
-        /** Read a state that is certain to be recent, then {@link #read}. */
+        /** Perform a linearizable read, then call {@link #read}. */
         record Read() implements Step {}
 
-        /** Bring log time up with the clocks, then {@link #applied}. */
+        /** Advance log time to the wall clock, then call {@link #applied}. */
         record Apply(Command command) implements Step {}
 
-        /** Propose these together, so that they share a flush, then {@link #proposed}. */
+        /** Propose these commands together, so that they share a flush, then call {@link #proposed}. */
         record Propose(List<Command> commands) implements Step {}
 
-        /** Over: the outcomes in the order of the inquiries. */
+        /** Finished: return these outcomes, which are in the order of the inquiries. */
         record Answer(List<Outcome> outcomes) implements Step {}
     }
 
@@ -44,7 +47,11 @@ final class InquiryPlan {
         return new Step.Read();
     }
 
-    /** @param wallMillis this node's clock */
+    /**
+     * Handles the result of a read.
+     *
+     * @param wallMillis this node's clock
+     */
     Step read(CoordinatorState recent, long wallMillis) {
         if (!advanced && InquiryChecks.needsRecentTime(recent, inquiries, wallMillis)) {
             advanced = true;
@@ -62,15 +69,15 @@ final class InquiryPlan {
         return commands.isEmpty() ? proposed(List.of()) : new Step.Propose(commands);
     }
 
-    /** Log time is recent now, and so must be the state. */
+    /** Reads the state again, now that log time has been advanced. */
     Step applied() {
         return new Step.Read();
     }
 
     /**
-     * The proposals have ended. A participant whose inquiry could not be decided just asks again.
+     * Handles the results of the proposals. A participant whose inquiry could not be decided simply inquires again.
      *
-     * @param replies in the order of the commands; empty for one that failed
+     * @param replies the replies in the order of the commands; empty for a command that failed
      */
     Step proposed(List<Optional<Reply>> replies) {
         Iterator<Optional<Reply>> next = replies.iterator();
@@ -83,8 +90,8 @@ final class InquiryPlan {
     }
 
     /**
-     * An entry knows of no participant. A commit that came in between may have the branch of another one, and is told by
-     * the state when the participant asks again.
+     * Turns commit into pending if the inquiry names a participant, because the entry does not. A concurrent commit may
+     * contain another participant's branch of that id, so the next inquiry gets the outcome from the state.
      */
     private static Outcome outcomeOf(BranchInquiry inquiry, Optional<Reply> reply) {
         boolean answered = reply.isPresent() && reply.get() instanceof Reply.Answered;

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The request holds something that not every node of the cluster can read yet, and nothing was or will be done by it: it
- * may be asked again when all of them run a newer build.
+ * The request contains data that not every node of the cluster can read yet. It had and will have no effect, and may be
+ * retried when all nodes run a newer version.
  */
 public final class LevelTooLowException extends RuntimeException {
 
@@ -21,10 +21,11 @@ public final class LevelTooLowException extends RuntimeException {
     }
 
     /**
-     * Why these branches may not be written yet, which also says who holds the level back; null if they may. The level
-     * never falls, so what may be written once may be written whenever it gets to the log.
+     * Returns the exception for branches that may not be written yet, or null if they may. Its message names the nodes
+     * that hold the level back. The level never falls, so branches that pass this check are still valid when they reach
+     * the log.
      *
-     * @param nodes as they made themselves known
+     * @param nodes the nodes as they announced themselves
      */
     static @Nullable LevelTooLowException refusalOf(List<BranchSpec> branches, ClusterNodes nodes) {
         int needed = FeatureLevels.neededBy(branches);

@@ -14,7 +14,10 @@ final class LevelWait {
 
     private LevelWait() {}
 
-    /** Whether the level is in force. Returns immediately if a node is known to run a version without it. */
+    /**
+     * Waits briefly, and returns whether the level is active. Returns immediately if a node is known to run a version
+     * that does not support it.
+     */
     static boolean reaches(int level, Supplier<ClusterNodes> applied) {
         long end = System.nanoTime() + LIMIT.toNanos();
         for (ClusterNodes nodes = applied.get(); nodes.level() < level; nodes = applied.get()) {

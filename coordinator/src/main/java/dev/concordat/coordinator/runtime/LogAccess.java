@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Blocking use of the log that outlasts a change of leader: asks again as {@link RetryPlan} says. */
+/** Blocking access to the log that survives a leader change, by retrying according to a {@link RetryPlan}. */
 public final class LogAccess {
 
     private final ReplicatedLog log;
@@ -21,7 +21,9 @@ public final class LogAccess {
     private final Duration patience;
 
     /**
-     * @param patience how long a call keeps trying while there is no leader
+     * Creates the access to a log.
+     *
+     * @param patience how long a call keeps retrying while there is no leader
      */
     public LogAccess(ReplicatedLog log, Proposer proposer, Duration patience) {
         this.log = log;
@@ -32,16 +34,16 @@ public final class LogAccess {
     /**
      * Applies a command.
      *
-     * @throws UnavailableException nothing happened
-     * @throws OverloadedException nothing happened
-     * @throws NoRoomException nothing happened
-     * @throws IndeterminateException it may have happened
+     * @throws UnavailableException if the log is unavailable; the command had no effect
+     * @throws OverloadedException if a load limit is reached; the command had no effect
+     * @throws NoRoomException if disk space or memory is low; the command had no effect
+     * @throws IndeterminateException if the command may have been applied
      */
     public Reply apply(Command command) {
         return begin(command).end();
     }
 
-    /** The same without waiting. */
+    /** Starts {@link #apply} without blocking. */
     PendingCall<Reply> begin(Command command) {
         return new Submitted(command, proposer.submit(command), new RetryPlan(System.nanoTime(), patience));
     }
@@ -58,7 +60,7 @@ public final class LogAccess {
             this.plan = plan;
         }
 
-        /** What becomes of a failure is for {@link #end} to say, which may try again. */
+        /** Leaves a failure to {@link #end}, which may retry. */
         @Override
         public @Nullable Reply soon() {
             CompletableFuture<Reply> begun = first;
@@ -90,9 +92,9 @@ public final class LogAccess {
     }
 
     /**
-     * A state that contains everything acknowledged before this call.
+     * Performs a linearizable read: the state contains everything acknowledged before this call.
      *
-     * @throws UnavailableException there is no leader to be sure of that
+     * @throws UnavailableException if there is no leader to confirm that
      */
     public CoordinatorState read() {
         try {
@@ -104,12 +106,12 @@ public final class LogAccess {
         }
     }
 
-    /** This node's own state, at once. */
+    /** Returns the state applied on this node without blocking. */
     public CoordinatorState applied() {
         return log.applied();
     }
 
-    /** Address of the node that leads, as this node knows it now; null if it does not. */
+    /** Returns the URL of the leader as currently known to this node, or null if it is unknown. */
     @Nullable
     String leader() {
         String leader = log.status().leader();
@@ -117,14 +119,19 @@ public final class LogAccess {
         return node == null ? null : node.url();
     }
 
-    /** The same if it is another node. */
+    /** Returns the URL of the leader if that is another node, otherwise null. */
     @Nullable
     String otherLeader() {
         LogStatus status = log.status();
         return status.node().equals(status.leader()) ? null : leader();
     }
 
-    /** @param attempt whose futures end by themselves: a clock for each caller costs as much as all the rest of waiting */
+    /**
+     * Repeats the attempt according to the plan.
+     *
+     * @param attempt supplies futures that time out on their own. A timer per caller would cost as much as all the rest
+     *     of the wait
+     */
     private <T> T persist(RetryPlan plan, Supplier<CompletableFuture<T>> attempt) {
         while (true) {
             RuntimeException failure;

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.runtime;
 
-/** Refused before anything was decided: the command would begin something, and disk or memory is short. */
+/** A command that would start new work was rejected because disk space or memory is low. Nothing was decided. */
 public final class NoRoomException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -1,12 +1,12 @@
 package dev.concordat.coordinator.runtime;
 
-/** Refused before anything was decided, because a bound of load is reached: ask again later. */
+/** A request was rejected because a load limit is reached. Nothing was decided, and the caller may retry later. */
 public final class OverloadedException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     public OverloadedException(String message) {
-        // Thrown by the thousand just when there is no time; where from says nothing that the message does not.
+        // No stack trace: this is thrown by the thousand under overload, and the message identifies the source.
         super(message, null, false, false);
     }
 }

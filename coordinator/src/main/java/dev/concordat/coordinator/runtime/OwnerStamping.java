@@ -9,17 +9,17 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts into commands who asks, as soon as every node of the cluster can read that. During an upgrade transactions belong to
- * nobody, and whoever knows one may decide it, as before.
+ * Adds the caller's name to commands once every node of the cluster can read it. During an upgrade, transactions have
+ * no owner, and any caller that knows an id may decide that transaction, as in older versions.
  */
 final class OwnerStamping {
 
-    /** The level of a new cluster rises within moments of its start. */
+    /** How long to wait for the feature level, which a new cluster raises within moments of its start. */
     private static final Duration PATIENCE = Duration.ofSeconds(3);
 
     private static final Duration PAUSE = Duration.ofMillis(20);
 
-    /** For so long a state that was read counts as recent. */
+    /** How long the result of a read counts as recent. */
     private static final Duration RECENT = Duration.ofSeconds(1);
 
     private final LogAccess log;
@@ -30,7 +30,7 @@ final class OwnerStamping {
         this.log = log;
     }
 
-    /** The name as it may be written: itself, or null. */
+    /** Returns the name if it may be written, otherwise null. Waits briefly for the level of a new cluster. */
     @Nullable
     String writable(@Nullable String name) {
         if (name == null || name.equals(Header.NO_NAME)) {
@@ -45,15 +45,16 @@ final class OwnerStamping {
         return name;
     }
 
-    /** The name as it may be written at this moment: itself, or null. */
+    /** Returns the name if it may be written right now, otherwise null. */
     @Nullable
     String writableNow(@Nullable String name) {
         return name == null || areReadable() ? name : null;
     }
 
     /**
-     * Whether every node can read names. A node that has just started may have applied old entries only; a command that it
-     * then wrote without a name would be stopped by no owner (S25). So it does not take its own word for a no.
+     * Whether every node can read names. A negative local result is confirmed with a linearizable read, because a node
+     * that has just started may have applied only old entries. A command that it wrote without a name would bypass the
+     * ownership check (S25).
      */
     private boolean areReadable() {
         long now = System.nanoTime();
@@ -64,7 +65,7 @@ final class OwnerStamping {
         return !isLevelTooLow();
     }
 
-    /** Whether it is known what {@link #writable} says of the name, so that nobody has to be asked. */
+    /** Whether the result of {@link #writable} for this name is known without querying other nodes. */
     boolean isSettled(@Nullable String name) {
         return name == null || !isLevelTooLow();
     }
@@ -73,23 +74,27 @@ final class OwnerStamping {
         return log.applied().nodes().level() < FeatureLevels.neededByNames();
     }
 
-    /** What an asker wants, in the name of an owner, or of an operator, or of neither. */
+    /** A request that can be executed as an owner, as an operator, or as neither. */
     @FunctionalInterface
     interface Call {
         Reply as(@Nullable String owner, @Nullable String operator);
     }
 
-    /** The reply to what an asker wants: an operator may do it to what belongs to somebody else. */
+    /** Executes the request as the caller, and again as an operator if another principal owns the transaction. */
     Reply answer(Requester asker, Call call) {
         return orAsOperator(call.as(writable(asker.principal()), null), asker, call);
     }
 
-    /** @param reply to the same call in the name of the {@linkplain #writable writable} principal */
+    /**
+     * Repeats the call as an operator if it was rejected for ownership and the caller is an operator.
+     *
+     * @param reply the reply to the same call made as the {@linkplain #writable writable} principal
+     */
     Reply orAsOperator(Reply reply, Requester asker, Call call) {
         return isForOperator(reply, asker) ? call.as(null, writableNow(asker.operator())) : reply;
     }
 
-    /** Whether the asker was refused as owner, and may try it as an operator. */
+    /** Whether the caller was rejected as not being the owner, and may retry as an operator. */
     static boolean isForOperator(Reply reply, Requester asker) {
         return asker.operator() != null
                 && reply instanceof Reply.Rejected rejected

@@ -4,29 +4,29 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is on its way, so that others can be begun before anybody waits for it. For one thread at a time.
+ * A call in flight, which lets a caller start several calls before it waits for any. Use it from one thread at a time.
  *
- * @param <T> what it comes to
+ * @param <T> the result type
  */
 public interface PendingCall<T> {
 
     /**
-     * Waits for one entry of the log and for nothing else.
+     * Waits for one log entry and for nothing else.
      *
-     * @return what it comes to, if that is known then; null if {@link #end} has more to do
+     * @return the result if it is then known, or null if {@link #end} has more to do
      */
     @Nullable
     T soon();
 
-    /** Does the rest, and waits for whatever that takes: on a thread of its own where others would have to wait for it. */
+    /** Completes the call, blocking as long as necessary. Run it on its own thread if it would delay other calls. */
     T end();
 
-    /** Whether {@link #end} only waits for what goes on by itself, so that several may be ended one after the other. */
+    /** Whether {@link #end} only waits for work that proceeds on its own, so that calls may be ended sequentially. */
     default boolean isUnderWay() {
         return false;
     }
 
-    /** The same, read as something else. */
+    /** Returns a view of this call with its result converted. */
     default <R> PendingCall<R> map(Function<? super T, ? extends R> reading) {
         return new PendingCall<>() {
             @Override

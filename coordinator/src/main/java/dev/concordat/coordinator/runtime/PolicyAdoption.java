@@ -6,7 +6,7 @@ import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Policy;
 import java.util.List;
 
-/** Makes a new leader's configuration that of the cluster, through the log, so that all replicas judge alike. */
+/** Writes a new leader's configured policy to the log, so that all replicas apply the same limits. */
 public final class PolicyAdoption implements AppliedListener {
 
     private final Policy configured;
@@ -17,7 +17,7 @@ public final class PolicyAdoption implements AppliedListener {
         this.proposer = proposer;
     }
 
-    /** An attempt that fails is made again by the next leader; until then the earlier policy stands. */
+    /** The next leader repeats a failed attempt. Until then, the previous policy applies. */
     @Override
     public void leading(CoordinatorState state) {
         if (!state.policy().equals(configured)) {

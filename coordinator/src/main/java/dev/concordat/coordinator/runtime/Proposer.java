@@ -4,24 +4,24 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Reply;
 import java.util.concurrent.CompletableFuture;
 
-/** The way into the log. Safe for use by many threads; never blocks. */
+/** Submits commands to the log. Thread-safe, and never blocks. */
 public interface Proposer {
 
     /**
-     * Proposes one command; those that wait at the same time share an entry.
+     * Proposes one command. Commands that wait at the same time share an entry.
      *
-     * @return the reply of applying it on this node; or {@link UnavailableException} (nothing happened),
-     *     {@link OverloadedException} (nothing happened) or {@link IndeterminateException}. Never cancelled, and ends within a
-     *     bound by itself.
+     * @return the reply from applying the command on this node. The future may fail with {@link UnavailableException}
+     *     or {@link OverloadedException} (no effect), or with {@link IndeterminateException}. It is never cancelled,
+     *     and always completes within a time limit
      */
     CompletableFuture<Reply> submit(Command command);
 
-    /** Somebody begins to wait, and has nothing else to propose. */
+    /** Signals that a caller is starting to wait and has nothing else to propose. */
     default void hurry() {}
 
     /**
-     * Proposes one that nobody waits for: it may wait for others, for {@link GroupCommit#PATIENCE} at most, so as not to cost an
-     * entry of its own. The same otherwise.
+     * Like {@link #submit}, for a command without a waiting caller. It may be delayed by up to {@link
+     * GroupCommit#PATIENCE}, so that it does not need an entry of its own.
      */
     default CompletableFuture<Reply> submitWithOthers(Command command) {
         return submit(command);

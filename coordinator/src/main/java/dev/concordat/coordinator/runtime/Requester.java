@@ -5,18 +5,19 @@ import dev.concordat.protocol.TraceParent;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On whose behalf something is asked.
+ * The identity on whose behalf a request is made.
  *
- * @param principal by which it owns transactions; {@link Header#NO_NAME} if it has no name of its own; null for who
- *     asks in nobody's name and is stopped by no owner
- * @param operator by which it is remembered when it decides what belongs to others; null if it may not
- * @param trace of which the call is part; null for none
+ * @param principal the name under which the caller owns transactions; {@link Header#NO_NAME} if it has no name of its
+ *     own; null for a caller without identity that is exempt from ownership checks
+ * @param operator the name that is recorded when the caller decides another principal's transaction, or null if it may
+ *     not do that
+ * @param trace the trace that the request belongs to, or null
  */
 public record Requester(
         @Nullable String principal,
         @Nullable String operator,
         @Nullable TraceParent trace) {
 
-    /** Stopped by no owner. */
+    /** A requester without identity, which is exempt from ownership checks. */
     public static final Requester NOBODY = new Requester(null, null, null);
 }

@@ -2,10 +2,10 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.protocol.ParticipantName;
 
-/** Names in the directory of participants that are not for participants. */
+/** Names in the instance directory that are reserved, and not available to participants. */
 public final class ReservedNames {
 
-    /** Under this name stand the nodes that were removed and must not come back. */
+    /** The name under which removed nodes are listed, which must not rejoin. */
     public static final ParticipantName REMOVED_NODES = new ParticipantName("concordat-removed-nodes");
 
     private ReservedNames() {}

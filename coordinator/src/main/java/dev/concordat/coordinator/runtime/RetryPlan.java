@@ -3,8 +3,8 @@ package dev.concordat.coordinator.runtime;
 import java.time.Duration;
 
 /**
- * How often and how long one call to the log is made again while the log refuses or leaves an answer open. Once an
- * attempt was left open, a later refusal does not make it certain that nothing happened. Pure: the time comes in.
+ * Decides how often and how long a log call is retried after a rejection or an unknown outcome. Once an attempt had an
+ * unknown outcome, a later rejection does not prove that the call had no effect. Pure: the time is passed in.
  */
 final class RetryPlan {
 
@@ -16,18 +16,20 @@ final class RetryPlan {
     private boolean leftOpen;
 
     /**
-     * @param nanos when the first attempt starts, by a monotonic clock
-     * @param patience how long attempts are started
+     * Creates the plan for one call.
+     *
+     * @param nanos the start of the first attempt, by a monotonic clock
+     * @param patience how long new attempts may be started
      */
     RetryPlan(long nanos, Duration patience) {
         this.end = nanos + patience.toNanos();
     }
 
     /**
-     * An attempt has failed.
+     * Handles a failed attempt.
      *
-     * @return how long to wait before the next one
-     * @throws RuntimeException what the caller is to be told, if there is to be no other attempt
+     * @return how long to wait before the next attempt
+     * @throws RuntimeException the failure to report to the caller, if there will be no further attempt
      */
     Duration afterFailure(RuntimeException failure, long nanos) {
         leftOpen |= failure instanceof IndeterminateException;

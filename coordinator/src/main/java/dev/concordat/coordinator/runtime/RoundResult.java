@@ -7,13 +7,13 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** How a voting round ended. */
+/** The result of a voting round. */
 public sealed interface RoundResult {
 
     /** The votes that arrived. */
     SortedMap<BranchId, Vote> votes();
 
-    /** Every branch asked voted prepared or read-only. */
+    /** Every branch in the round voted prepared or read-only. */
     record Unanimous(SortedMap<BranchId, Vote> votes) implements RoundResult {
         public Unanimous {
             votes = Collections.unmodifiableSortedMap(new TreeMap<>(votes));
@@ -21,11 +21,11 @@ public sealed interface RoundResult {
     }
 
     /**
-     * Some branch did not.
+     * At least one branch refused or did not vote.
      *
-     * @param reason what the abort is to be put down to
-     * @param detail one sentence for people
-     * @param votes those known, the refusal among them
+     * @param reason the reason to record for the abort
+     * @param detail a one-sentence explanation for users
+     * @param votes the known votes, including any refusal
      */
     record Failed(AbortReason reason, String detail, SortedMap<BranchId, Vote> votes) implements RoundResult {
         public Failed {

@@ -2,9 +2,9 @@ package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.transaction.CoordinatorState;
 
-/** What this node has applied so far. */
+/** Provides the state that this node has applied so far. */
 public interface StateView {
 
-    /** This node's own state; it may be behind the leader's. */
+    /** Returns this node's state, which may lag behind the leader's. */
     CoordinatorState applied();
 }

@@ -4,7 +4,7 @@ import dev.concordat.protocol.TransactionId;
 import java.security.SecureRandom;
 import java.time.InstantSource;
 
-/** Makes identifiers. Safe for use by many threads. */
+/** Generates transaction ids. Thread-safe. */
 public final class TransactionIds {
 
     private final InstantSource clock;

@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * A page of transactions, newest first. Absent criteria match everything.
+ * A query for one page of transactions, newest first. Absent criteria match everything.
  *
- * @param olderThan created at least this long ago
- * @param limit size of the page, 1 to {@value #MAX_LIMIT}
- * @param after the last transaction of the page before
+ * @param olderThan the minimum time since creation
+ * @param limit the page size, 1 to {@value #MAX_LIMIT}
+ * @param after the last transaction of the previous page
  */
 public record TransactionQuery(
         @Nullable Status status,
@@ -40,9 +40,9 @@ public record TransactionQuery(
     }
 
     /**
-     * One page.
+     * One page of results.
      *
-     * @param next what to give as {@code after} for the following page; absent on the last one
+     * @param next the value of {@code after} for the next page, or null on the last page
      */
     public record Page(
             List<GlobalTransaction> items, @Nullable TransactionId next) {}
@@ -50,7 +50,7 @@ public record TransactionQuery(
     Page run(CoordinatorState state, Instant now) {
         LogTime createdUntil =
                 olderThan == null ? new LogTime(Long.MAX_VALUE) : new LogTime(now.toEpochMilli()).minus(olderThan);
-        // One more than the page holds tells whether another one follows.
+        // Fetch one more than the page size, to find out whether another page follows.
         List<GlobalTransaction> found = new ArrayList<>(newestWhole(state, createdUntil));
         found.addAll(state.table()
                 .newestSummaries(

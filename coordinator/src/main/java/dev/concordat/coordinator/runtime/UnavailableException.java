@@ -2,7 +2,7 @@ package dev.concordat.coordinator.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/** The log could not take the command, and nothing was or will be done by it: ask again, here or at another node. */
+/** The log could not accept the command, which had and will have no effect. Retry on this or another node. */
 public final class UnavailableException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

@@ -65,7 +65,11 @@ public final class UndecidedBranches {
     /** A prepared branch. The participant is absent if the inquiry did not name it. */
     public record UndecidedBranch(String branch, @Nullable String participant) {}
 
-    /** @param state as applied on this node */
+    /**
+     * Creates an empty tracker.
+     *
+     * @param state supplies the state applied on this node
+     */
     UndecidedBranches(Supplier<CoordinatorState> state, InstantSource clock) {
         this.state = state;
         this.clock = clock;

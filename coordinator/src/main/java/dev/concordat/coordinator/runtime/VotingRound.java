@@ -7,15 +7,15 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Port: asks branches for their votes. Decides nothing and writes nothing (protocol.md: The voting round). */
+/** Requests votes from branches. It decides nothing and writes nothing (protocol.md: The voting round). */
 public interface VotingRound {
 
     /**
-     * Asks every branch, all participants in parallel, again and again until each has voted, one has refused, one
-     * cannot be reached, or the time is over. Blocks; works on any node; safe for use by many threads.
+     * Requests the vote of every branch, from all participants in parallel. Retries until all branches have voted, one
+     * has refused, one is unreachable, or the timeout expires. Blocks, works on any node, and is thread-safe.
      *
-     * @param within bound of the whole round
-     * @param trace of which the round is part; null for none
+     * @param within the timeout of the whole round
+     * @param trace the trace that the round belongs to, or null
      */
     RoundResult ask(TransactionId id, List<Branch> branches, Duration within, @Nullable TraceParent trace);
 }

@@ -1,6 +1,6 @@
 /**
- * Carries a command from a caller through the log to its answer, and the effects of the log to whoever acts on them.
- * Owns the ports that voting and delivery implement. Knows neither HTTP nor Raft.
+ * The request flows, which take a command through the log to its reply and pass the log's effects to listeners. This
+ * package defines the interfaces that voting and delivery implement. It depends on neither HTTP nor Raft.
  */
 @NullMarked
 package dev.concordat.coordinator.runtime;

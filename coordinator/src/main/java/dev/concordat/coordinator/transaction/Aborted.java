@@ -3,7 +3,7 @@ package dev.concordat.coordinator.transaction;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
 
-/** Decided to abort, and every branch that had to be told has ended. */
+/** An aborted transaction in which every branch that needed the decision has ended. */
 public record Aborted(
         Header header, AbortReason reason, LogTime decidedAt, LogTime completedAt, Branches branches, Timeline timeline)
         implements Finished {

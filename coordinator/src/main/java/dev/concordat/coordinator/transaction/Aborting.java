@@ -4,7 +4,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
 import org.jspecify.annotations.Nullable;
 
-/** Decided to abort; some branch has not acknowledged. */
+/** A transaction whose decision is abort, with at least one branch that has not acknowledged it. */
 public record Aborting(Header header, AbortReason reason, LogTime decidedAt, Branches branches, Timeline timeline)
         implements Undelivered {
 

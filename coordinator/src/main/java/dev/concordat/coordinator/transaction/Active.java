@@ -4,7 +4,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TraceParent;
 import org.jspecify.annotations.Nullable;
 
-/** Begun and not decided. Its header always has a deadline. */
+/** A transaction that has begun and is not decided yet. Its header always has a deadline. */
 public record Active(Header header, Branches branches, Timeline timeline) implements GlobalTransaction {
 
     public Active {
@@ -22,7 +22,7 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
         return Status.ACTIVE;
     }
 
-    /** The moment from which on it can only abort. */
+    /** Returns the time from which the transaction can only abort. */
     public LogTime deadline() {
         LogTime deadline = header.deadline();
         if (deadline == null) {
@@ -35,7 +35,7 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
         return !now.isBefore(deadline());
     }
 
-    /** The same transaction with more branches or votes, each noted in the timeline. */
+    /** Returns a copy with the added branches and votes, each recorded in the timeline. */
     Active with(Branches merged, LogTime now) {
         Timeline extended = timeline;
         for (Branch branch : merged.all()) {
@@ -51,7 +51,7 @@ public record Active(Header header, Branches branches, Timeline timeline) implem
         return new Active(header, merged, extended);
     }
 
-    /** The same transaction for who decides it. */
+    /** Returns a copy that records the trace of the deciding request, if there is one. */
     Active decidedIn(@Nullable TraceParent trace) {
         return trace == null ? this : new Active(header.decidedIn(trace), branches, timeline);
     }

@@ -8,11 +8,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One participant's local work in a transaction.
+ * One participant's local work in a global transaction.
  *
- * @param spec who it is, with the vote once given; a vote never changes
- * @param state where it stands
- * @param delivery what is known of the deliveries of the decision
+ * @param spec identifies the branch and holds its vote, which never changes once given
+ * @param state the current state
+ * @param delivery the status of delivering the decision to this branch
  * @param resolution present exactly when {@code state} is {@link BranchState#RESOLVED}
  */
 public record Branch(
@@ -54,7 +54,7 @@ public record Branch(
         return spec.callback();
     }
 
-    /** The instance that holds it open and alone can prepare it; null if any can. */
+    /** Returns the instance that holds the branch open and alone can prepare it, or null if any instance can. */
     public @Nullable String instance() {
         return spec.instance();
     }
@@ -63,7 +63,7 @@ public record Branch(
         return spec.vote();
     }
 
-    /** The branch with what {@code named} adds to it, or null if the two contradict each other. */
+    /** Returns this branch merged with {@code named}, or null if the two contradict each other. */
     @Nullable
     Branch merge(BranchSpec named) {
         boolean isAtTheSamePlace =
@@ -78,8 +78,9 @@ public record Branch(
     }
 
     /**
-     * The instance that is to be told of the decision before any other: the one that may hold the local transaction open
-     * still. What has voted can be ended by all, and what is not prepared cannot be committed by any.
+     * Returns the instance that must receive the decision first because it may still hold the local transaction open,
+     * or null. This applies only to the abort of a branch without a vote: any instance can finish a branch that has
+     * voted, and no instance can commit an unprepared one.
      */
     @Nullable
     String holder(Decision decided) {
@@ -91,7 +92,7 @@ public record Branch(
         return state == BranchState.ENLISTED || state == BranchState.PREPARED;
     }
 
-    /** Whether the transaction cannot complete because of this branch. */
+    /** Whether this branch keeps the transaction from completing. */
     public boolean isOpen() {
         return awaitsDelivery() || state == BranchState.HAZARD;
     }
@@ -108,7 +109,7 @@ public record Branch(
         return new Branch(spec, state, delivery.failed(error, nextAttemptAt), null);
     }
 
-    /** What is kept of a branch in the end: not when it was told. */
+    /** Returns the form kept in a summary, without the delivery times. */
     Branch withoutTimes() {
         return new Branch(spec, state, new DeliveryRecord(delivery.attempts(), null, null, null), resolution);
     }

@@ -8,12 +8,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A branch as a caller names it.
+ * A branch as described in a request.
  *
- * @param callback base address of this one branch's callbacks, where it is not the participant's
- * @param vote absent while nobody has voted
- * @param instance the one instance that holds its local transaction open, and alone can prepare it; null: any can. It
- *     has no address of its own then
+ * @param callback base URL for this branch's callbacks, if it differs from the participant's
+ * @param vote null until the branch has voted
+ * @param instance the instance that holds the local transaction open and alone can prepare it, or null if any instance
+ *     can. A held branch has no callback URL of its own
  */
 public record BranchSpec(
         BranchId branch,
@@ -28,7 +28,7 @@ public record BranchSpec(
         }
     }
 
-    /** A branch that any instance of its participant, or its own address, answers for. */
+    /** Creates a branch that is not held: any instance of its participant, or its own callback URL, can handle it. */
     public BranchSpec(BranchId branch, ParticipantName participant, @Nullable String callback, @Nullable Vote vote) {
         this(branch, participant, callback, vote, null);
     }
@@ -37,7 +37,7 @@ public record BranchSpec(
         return new BranchSpec(branch, participant, callback, given, instance);
     }
 
-    /** The first name that the list gives to two different branches, or null. */
+    /** Returns the first id that the list uses for two different branches, or null. */
     static @Nullable BranchId contradiction(List<BranchSpec> specs) {
         TreeMap<BranchId, BranchSpec> seen = new TreeMap<>();
         for (BranchSpec spec : specs) {

@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.transaction;
 
-/** Where a branch stands, as far as the coordinator knows. */
+/** The state of a branch, as known to the coordinator. */
 public enum BranchState {
-    /** Named, and not voted. */
+    /** Enlisted, and has not voted yet. */
     ENLISTED("enlisted"),
-    /** Voted prepared; waits for the decision or has not acknowledged it. */
+    /** Voted prepared, and is waiting for the decision or has not acknowledged it. */
     PREPARED("prepared"),
     /** Has nothing to commit. */
     READ_ONLY("read-only"),
@@ -12,9 +12,9 @@ public enum BranchState {
     COMMITTED("committed"),
     /** Acknowledged the abort, or refused. */
     ABORTED("aborted"),
-    /** Says that it cannot prove what became of it; waits for an operator. */
+    /** Heuristic outcome: the participant cannot prove how the branch ended. Requires an operator. */
     HAZARD("hazard"),
-    /** An operator gave up on it. */
+    /** Resolved manually by an operator. */
     RESOLVED("resolved-by-operator");
 
     private final String wireName;

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The branches of one transaction, in the order in which they were named; names are unique.
+ * The branches of one transaction, in the order in which they were enlisted. Their ids are unique.
  *
  * @param all at most {@link dev.concordat.protocol.Limits#MAX_BRANCHES}
  */
@@ -37,7 +37,7 @@ public record Branches(List<Branch> all) {
         return null;
     }
 
-    /** These and the named ones, or the name on which the two lists contradict each other. */
+    /** Merges these branches with {@code named}, or returns the id on which the two lists conflict. */
     Merge merge(List<BranchSpec> named) {
         List<Branch> merged = new ArrayList<>(all);
         for (BranchSpec spec : named) {
@@ -93,22 +93,22 @@ public record Branches(List<Branch> all) {
         return found;
     }
 
-    /** Branches that nobody has a vote of. */
+    /** Returns the branches without a vote. */
     List<Branch> silent() {
         return where(branch -> branch.vote() == null);
     }
 
-    /** Whether some branch can never commit. */
+    /** Whether any branch has refused, and so can never commit. */
     boolean anyRefused() {
         return any(branch -> branch.vote() == Vote.REFUSED);
     }
 
-    /** Whether all have voted and none refused. */
+    /** Whether all branches have voted and none has refused. */
     boolean allInFavour() {
         return silent().isEmpty() && !anyRefused();
     }
 
-    /** Whether some branch keeps the transaction from completing. */
+    /** Whether any branch keeps the transaction from completing. */
     boolean anyOpen() {
         return any(Branch::isOpen);
     }

@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.transaction;
 
 /**
- * A coordinator node, as it made itself known.
+ * A coordinator node, as it announced itself.
  *
- * @param url where clients reach it
- * @param level highest feature level that its build can read and write
- * @param build version of its build, for people
+ * @param url the URL at which clients reach the node
+ * @param level the highest feature level that its version can read and write
+ * @param build its version, for display
  */
 public record ClusterNode(String node, String url, int level, String build) {}

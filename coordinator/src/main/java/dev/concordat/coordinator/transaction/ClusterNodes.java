@@ -5,20 +5,20 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * The coordinator's own nodes as they made themselves known, and the feature level at which all of them write.
+ * The coordinator nodes that have announced themselves, and the feature level at which all of them write.
  *
- * @param level in force: nothing that needs a higher one is in the log or in a snapshot; never lowered
- * @param nodes by name
+ * @param level the active level, which is never lowered. No log entry or snapshot needs a higher one
+ * @param nodes the nodes by name
  */
 public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
 
-    /** Of a new cluster. It rises as soon as every node says that it can more. */
+    /** The level of a new cluster. It rises as soon as every node has announced support for a higher one. */
     public static final int FIRST_LEVEL = 1;
 
-    /** From here on every node can read summaries in a snapshot. */
+    /** The level from which every node can read summaries in a snapshot. */
     static final int SUMMARIES = 3;
 
-    /** Most nodes; far more than a cluster has. */
+    /** Maximum number of nodes, far above the size of a real cluster. */
     static final int MAX_NODES = 256;
 
     static final ClusterNodes NONE = new ClusterNodes(FIRST_LEVEL, TreePMap.empty());
@@ -29,7 +29,7 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
         }
     }
 
-    /** What a snapshot held. */
+    /** Rebuilds the value from the contents of a snapshot. */
     public static ClusterNodes of(int level, Iterable<ClusterNode> announced) {
         ClusterNodes nodes = NONE.raisedTo(level);
         for (ClusterNode node : announced) {
@@ -62,7 +62,7 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
         return new ClusterNodes(higher, nodes);
     }
 
-    /** The highest level that every one of these nodes is known to support; never below the one in force. */
+    /** Returns the highest level that all given nodes are known to support, but at least the active level. */
     public int levelOfAll(List<String> members) {
         int common = Integer.MAX_VALUE;
         for (String member : members) {

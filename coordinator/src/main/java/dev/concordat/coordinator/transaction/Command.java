@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What can be asked of the state. Every command is idempotent: a log may apply an entry's twin. */
+/** An input to the state machine. Every command is idempotent, because the log may contain an entry twice. */
 public sealed interface Command {
 
     /** A command about one transaction. */
@@ -19,14 +19,14 @@ public sealed interface Command {
         TransactionId id();
     }
 
-    /** What an operator does, which is to be remembered beyond its effect. */
+    /** An operator action, which is recorded in addition to taking effect. */
     sealed interface OfOperator {}
 
     /**
-     * Begin a transaction with a deadline in log time.
+     * Begins a transaction with a deadline in log time.
      *
-     * @param owner who asks, and owns it from then on; null for the coordinator itself and
-     *     {@link Header#NO_NAME} for nobody in particular, here and in the commands below
+     * @param owner the calling principal, which then owns the transaction. Here and in the commands below, null means
+     *     the coordinator itself and {@link Header#NO_NAME} an anonymous caller
      */
     record Begin(
             TransactionId id,
@@ -38,7 +38,7 @@ public sealed interface Command {
         }
     }
 
-    /** Add a branch, or a vote to a branch. */
+    /** Adds a branch, or adds a vote to a branch. */
     record Enlist(
             TransactionId id, BranchSpec branch, @Nullable String owner) implements OfTransaction {
         public Enlist(TransactionId id, BranchSpec branch) {
@@ -47,11 +47,12 @@ public sealed interface Command {
     }
 
     /**
-     * Decide to commit with these branches and those enlisted, all of them voted (R3).
+     * Decides to commit the given and the enlisted branches, all of which must have voted (R3).
      *
-     * @param branches named by the caller, with the votes of a voting round where there was one
-     * @param operator who decides what may belong to somebody else; null for whoever does not ask as an operator
-     * @param trace of which the decision is part; null for none
+     * @param branches the caller's branch list, plus the votes of the voting round if there was one
+     * @param operator the operator, who may decide another principal's transaction; null if the caller does not act as
+     *     an operator
+     * @param trace the trace that the decision belongs to, or null
      */
     record DecideCommit(
             TransactionId id,
@@ -79,10 +80,10 @@ public sealed interface Command {
     }
 
     /**
-     * Decide to abort, durably even for an identifier never seen.
+     * Decides to abort. The decision is durable even for an unknown id.
      *
-     * @param text the caller's own words, for the timeline
-     * @param operator as for a commit, and so is the trace
+     * @param text the caller's reason, for the timeline
+     * @param operator as in {@link DecideCommit}, which also describes the trace
      */
     record DecideAbort(
             TransactionId id,
@@ -111,27 +112,30 @@ public sealed interface Command {
         }
     }
 
-    /** Abort if the deadline has passed by log time. */
+    /** Aborts the transaction if its deadline has passed in log time. */
     record AbortIfExpired(TransactionId id) implements OfTransaction {}
 
-    /** A participant's branch has waited longer than its timeout: an unknown transaction is aborted (protocol.md: Asking). */
+    /**
+     * An inquiry about a branch that has waited longer than its timeout. Aborts the transaction if it is unknown
+     * (protocol.md: Asking).
+     */
     record InquireExpired(TransactionId id, BranchId branch) implements OfTransaction {}
 
-    /** A branch has carried out the decision. */
+    /** Records that a branch has executed the decision. */
     record Acknowledge(TransactionId id, BranchId branch) implements OfTransaction {}
 
-    /** A branch cannot prove that it was prepared. */
+    /** Records a hazard (heuristic outcome): a branch cannot prove that it was prepared. */
     record ReportHazard(
             TransactionId id, BranchId branch, @Nullable String detail) implements OfTransaction {}
 
-    /** A delivery failed. */
+    /** Records a failed delivery. */
     record ReportFailure(TransactionId id, BranchId branch, String error, LogTime nextAttemptAt)
             implements OfTransaction {}
 
     /**
-     * An operator wants every open branch to be asked now, hazards too.
+     * An operator's request to deliver to every open branch immediately, including hazards.
      *
-     * @param operator who; null if the entry does not say
+     * @param operator the operator's name, or null if the entry has none
      */
     record Retry(TransactionId id, @Nullable String operator) implements OfTransaction, OfOperator {
         public Retry(TransactionId id) {
@@ -139,10 +143,10 @@ public sealed interface Command {
         }
     }
 
-    /** An operator gives up on a branch. */
+    /** Records an operator's manual resolution of a branch. */
     record Resolve(TransactionId id, BranchId branch, Resolution resolution) implements OfTransaction, OfOperator {}
 
-    /** An instance of a participant registers or renews its lease. */
+    /** Registers a participant instance, or renews its lease. */
     record Register(
             ParticipantName participant,
             String instance,
@@ -162,30 +166,30 @@ public sealed interface Command {
         }
     }
 
-    /** An instance of a participant leaves. */
+    /** Removes the registration of a participant instance. */
     record Deregister(ParticipantName participant, String instance) implements Command {}
 
     /**
-     * The leader has found that a participant cannot be reached, or that it can again.
+     * Records that the leader found a participant unreachable, or reachable again.
      *
-     * @param outage why it is out of reach; null if it is not
+     * @param outage why the participant is unreachable, or null if it is reachable
      */
     record ReportReach(
             ParticipantName participant, @Nullable String outage) implements Command {}
 
-    /** A leader makes its configuration that of the cluster. */
+    /** Makes the leader's configured policy the policy of the cluster. */
     record AdoptPolicy(Policy policy) implements Command {}
 
-    /** A coordinator node makes itself known, or says something new about itself. */
+    /** Announces a coordinator node, or updates its announcement. */
     record AnnounceNode(ClusterNode node) implements Command {}
 
-    /** A coordinator node has left for good. */
+    /** Removes a coordinator node that has left permanently. */
     record ForgetNode(String node) implements Command {}
 
     /**
-     * Write at a higher feature level from now on, if all of these nodes have said that they can; never a lower one.
+     * Raises the feature level if all given nodes have announced support for it. Never lowers the level.
      *
-     * @param members every node of the cluster, as the leader knows it
+     * @param members every node of the cluster, as known to the leader
      */
     record RaiseLevel(int level, List<String> members) implements Command {
         public RaiseLevel {
@@ -194,12 +198,11 @@ public sealed interface Command {
     }
 
     /**
-     * An operator does something that is no command of its own, as to the cluster itself: noted so that it can be read, with
-     * no other effect.
+     * Records an operator action that has no command of its own, such as a change to the cluster. Has no other effect.
      *
-     * @param action what, in a word or two with a hyphen
-     * @param subject to which node or transaction; null if to the cluster as a whole
-     * @param reason why, in the operator's own words
+     * @param action the kind of action, as one word or two hyphenated words
+     * @param subject the affected node or transaction, or null for the whole cluster
+     * @param reason the reason that the operator gave
      */
     record RecordAction(
             String operator,
@@ -207,6 +210,6 @@ public sealed interface Command {
             @Nullable String subject,
             @Nullable String reason) implements Command, OfOperator {}
 
-    /** Nothing but the time stamp of the entry: lets log time pass on an idle cluster. */
+    /** Advances log time on an idle cluster. Carries nothing but the entry's timestamp. */
     record AdvanceTime() implements Command {}
 }

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.Decision;
 
-/** Decided to commit, and every branch has ended. */
+/** A committed transaction in which every branch has ended. */
 public record Committed(Header header, LogTime decidedAt, LogTime completedAt, Branches branches, Timeline timeline)
         implements Finished {
 

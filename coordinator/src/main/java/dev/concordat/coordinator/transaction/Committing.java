@@ -2,7 +2,10 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.Decision;
 
-/** Decided to commit; some branch has not acknowledged. Remembered however long that takes (R7). */
+/**
+ * A transaction whose decision is commit, with at least one branch that has not acknowledged it. It is retained however
+ * long that takes (R7).
+ */
 public record Committing(Header header, LogTime decidedAt, Branches branches, Timeline timeline)
         implements Undelivered {
 
@@ -33,7 +36,7 @@ public record Committing(Header header, LogTime decidedAt, Branches branches, Ti
         return Decision.COMMIT;
     }
 
-    /** What it will be when the log says that every participant has done as decided. */
+    /** Returns the transaction as it will be once every branch's acknowledgement is in the log. */
     public Decided carriedOut(LogTime now) {
         return with(
                 branches.map(branch -> branch.isOpen() ? branch.acknowledged(BranchState.COMMITTED, now) : branch),

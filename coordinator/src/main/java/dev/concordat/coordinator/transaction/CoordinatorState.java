@@ -11,16 +11,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that the replicated log has established; {@link Protocol} says what comes after it. Immutable, so any thread may keep
- * and read any version.
+ * The replicated state, which results from applying the log. {@link Protocol} computes the next state. Immutable, so
+ * any thread may keep and read any version.
  *
- * @param policy the bounds in force
- * @param now log time, the largest stamp applied
- * @param horizon identifiers created before it that are not known are forgotten; never moves back, not even when
- *     {@code max-lifetime} is raised
+ * @param policy the active limits
+ * @param now log time, the largest applied timestamp
+ * @param horizon unknown ids created before this time count as forgotten. It never moves back, even when {@code
+ *     max-lifetime} is raised
  * @param table the transactions
  * @param directory the participants' instances
- * @param nodes the coordinator's own nodes, and the feature level in force
+ * @param nodes the coordinator nodes and the active feature level
  */
 public record CoordinatorState(
         Policy policy,
@@ -46,7 +46,7 @@ public record CoordinatorState(
                 ClusterNodes.NONE);
     }
 
-    /** The state that a snapshot held. */
+    /** Rebuilds the state from the contents of a snapshot. */
     public static CoordinatorState restore(
             Policy policy,
             LogTime now,
@@ -70,28 +70,28 @@ public record CoordinatorState(
     }
 
     /**
-     * What a cluster restored from a backup of this state may know. Whatever was decided after the backup is lost, so
-     * nothing is presumed any more of identifiers created up to {@code lostUntil} unless this state has their decision:
-     * active transactions are dropped, and those identifiers can never be decided anew (R6).
+     * Returns the initial state of a cluster restored from a backup of this state. Decisions made after the backup are
+     * lost, so no outcome is presumed for an id created up to {@code lostUntil} unless this state has its decision.
+     * Active transactions are dropped, and those ids can never be decided again (R6).
      *
-     * @param lostUntil no identifier that the lost cluster may have decided was created later
+     * @param lostUntil the latest creation time of any id that the lost cluster may have decided
      */
     public CoordinatorState restoredFromBackup(LogTime lostUntil) {
         LogTime lost = LogTime.max(table.lostUntil(), lostUntil);
         return new CoordinatorState(policy, now, horizon, table.decidedOnly(lost), directory, nodes.withoutAny());
     }
 
-    /** Whether the identifier counts as forgotten: too old, not known, and not {@linkplain #isLost lost}. */
+    /** Whether the id counts as forgotten: too old, unknown, and not {@linkplain #isLost lost}. */
     public boolean isForgotten(TransactionId id) {
         return table.find(id) == null && isTooOld(id) && !table.mayBeLost(id);
     }
 
-    /** Whether the identifier may have been decided where nobody remembers, because of a restore. */
+    /** Whether the id is unknown and a restore may have lost its decision. */
     public boolean isLost(TransactionId id) {
         return table.find(id) == null && table.mayBeLost(id);
     }
 
-    /** I6: what is not known and this old is never decided anew; so only what is this old may be forgotten. */
+    /** I6: an unknown id of this age is never decided again, so only ids of this age may be forgotten. */
     boolean isTooOld(TransactionId id) {
         return isTooOld(new LogTime(id.createdAtMillis()));
     }
@@ -101,10 +101,10 @@ public record CoordinatorState(
     }
 
     /**
-     * What this state can tell a participant about its branch without an entry: a commit or an abort that is decided,
-     * an abort because the identifier is too old to be decided otherwise, or {@code pending}.
+     * Returns the outcome of a branch as far as it follows from this state without a new log entry: the decided commit
+     * or abort, abort if the id is too old to be decided, and otherwise {@code pending}.
      *
-     * @param participant whose branch it is; null if that is not known, and then it is anybody's
+     * @param participant the branch's participant, or null if unknown, which matches any participant
      */
     public Outcome outcomeOf(TransactionId id, BranchId branch, @Nullable ParticipantName participant) {
         GlobalTransaction known = table.find(id);
@@ -114,7 +114,7 @@ public record CoordinatorState(
         return isForgotten(id) ? Outcome.ABORT : Outcome.PENDING;
     }
 
-    /** Active transactions whose deadline has passed at {@code time}, the most overdue first. */
+    /** Returns the active transactions whose deadline has passed at {@code time}, the most overdue first. */
     public List<TransactionId> expiredAt(LogTime time, int limit) {
         List<TransactionId> expired = new ArrayList<>();
         for (Due due : table.deadlines()) {
@@ -126,7 +126,7 @@ public record CoordinatorState(
         return expired;
     }
 
-    /** Every delivery that is outstanding, oldest transaction first; a new leader reads the same a part at a time. */
+    /** Returns every outstanding delivery, oldest transaction first. A new leader reads the same in chunks. */
     public List<Delivery> outstanding() {
         List<Delivery> outstanding = new ArrayList<>();
         for (TransactionId id : table.unfinished()) {
@@ -137,7 +137,7 @@ public record CoordinatorState(
         return outstanding;
     }
 
-    /** How many there are. */
+    /** Counts the outstanding deliveries. */
     public long countOutstanding() {
         long count = 0;
         for (TransactionId id : table.unfinished()) {
@@ -150,7 +150,7 @@ public record CoordinatorState(
         return count;
     }
 
-    /** The same at a later time; time never goes back. */
+    /** Returns this state with log time advanced to {@code stamp}. Log time never moves back. */
     CoordinatorState at(LogTime stamp) {
         return with(policy, LogTime.max(now, stamp));
     }
@@ -181,7 +181,7 @@ public record CoordinatorState(
         return table.find(id);
     }
 
-    /** Why an identifier that is not in the table cannot be decided, or null if it can. */
+    /** Returns why an id that is not in the table cannot be decided, or null if it can. */
     @Nullable
     Rejection refusalOfUnknown(TransactionId id) {
         if (table.mayBeLost(id)) {
@@ -196,7 +196,7 @@ public record CoordinatorState(
         return null;
     }
 
-    /** The rejection of a command that needs a known transaction. */
+    /** Rejects a command that needs a known transaction. */
     Transition unknown(TransactionId id) {
         Rejection refusal = refusalOfUnknown(id);
         return rejected(refusal == null ? new Rejection.TransactionUnknown(id) : refusal);

@@ -9,7 +9,7 @@ public sealed interface Decided extends GlobalTransaction permits Undelivered, F
 
     LogTime decidedAt();
 
-    /** Whether an operator had to end a branch; such a transaction is never forgotten (R7). */
+    /** Whether an operator had to resolve a branch. Such a transaction is never forgotten (R7). */
     default boolean isResolvedByOperator() {
         return branches().anyResolved();
     }

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Makes the decision. The first one applied wins (R2): a later command is answered with the decision that stands, or
- * rejected because it asks for the opposite.
+ * Applies the commands that decide to commit or abort. The first applied decision wins (R2): a later command returns
+ * the existing decision, or is rejected because it requests the opposite.
  */
 final class DecisionRules {
 
@@ -71,7 +71,10 @@ final class DecisionRules {
         });
     }
 
-    /** Who has to be told of an abort: the branches that the late commit named too, where they fit. */
+    /**
+     * Returns the branches to abort after a late commit: the enlisted ones, plus those that the commit listed unless
+     * they conflict or exceed the limit.
+     */
     private static Branches told(Active active, List<BranchSpec> named) {
         return switch (active.branches().merge(named)) {
             case Branches.Merge.Conflict conflict -> active.branches();
@@ -166,7 +169,7 @@ final class DecisionRules {
         };
     }
 
-    /** Stores the decision; only now may it be delivered (R1). */
+    /** Stores the decision, which must not be delivered before this point (R1). */
     static Transition decided(CoordinatorState state, Decided transaction) {
         List<Effect> effects = new ArrayList<>();
         switch (transaction) {

@@ -8,12 +8,13 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A decision that one branch has to be told. Exists only for applied decisions (R1).
+ * A decision that has to be sent to one branch. Exists only for applied decisions (R1).
  *
- * @param callback base address to call, where it is not one of the participant's instances
- * @param holder the instance that is to be told before any other, as it may hold the branch open; null: any
- * @param attempts calls that ended before
- * @param trace of which the decision was part; null for none
+ * @param callback the base URL to call instead of one of the participant's instances, or null
+ * @param holder the instance that must receive the decision first because it may hold the branch open, or null for any
+ *     instance
+ * @param attempts the number of earlier attempts that have ended
+ * @param trace the trace that the decision belongs to, or null
  */
 public record Delivery(
         TransactionId transaction,
@@ -25,7 +26,7 @@ public record Delivery(
         int attempts,
         @Nullable TraceParent trace) {
 
-    /** One without a trace. */
+    /** Creates a delivery without a trace. */
     public Delivery(
             TransactionId transaction,
             BranchId branch,

@@ -3,11 +3,11 @@ package dev.concordat.coordinator.transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the deliveries of a decision to one branch.
+ * The status of delivering a decision to one branch.
  *
- * @param attempts calls that ended, well or badly
- * @param lastError what went wrong last; kept until the branch acknowledges
- * @param nextAttemptAt when the leader means to try again
+ * @param attempts the number of attempts that have ended, successfully or not
+ * @param lastError the most recent error, kept until the branch acknowledges
+ * @param nextAttemptAt when the leader plans to retry
  * @param acknowledgedAt when the branch acknowledged
  */
 public record DeliveryRecord(
@@ -16,7 +16,7 @@ public record DeliveryRecord(
         @Nullable LogTime nextAttemptAt,
         @Nullable LogTime acknowledgedAt) {
 
-    /** Longest error text kept, in characters. */
+    /** Maximum length of a stored error text, in characters. */
     public static final int MAX_ERROR_LENGTH = 300;
 
     static final DeliveryRecord NONE = new DeliveryRecord(0, null, null, null);
@@ -46,7 +46,7 @@ public record DeliveryRecord(
         if (text.length() <= MAX_ERROR_LENGTH) {
             return text;
         }
-        // Half a surrogate pair would not survive the snapshot: a restored replica would differ.
+        // Half a surrogate pair would not survive a snapshot, so a restored replica would differ.
         boolean halved = Character.isHighSurrogate(text.charAt(MAX_ERROR_LENGTH - 1));
         return text.substring(0, halved ? MAX_ERROR_LENGTH - 1 : MAX_ERROR_LENGTH);
     }

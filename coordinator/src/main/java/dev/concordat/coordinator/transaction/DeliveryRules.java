@@ -5,7 +5,7 @@ import dev.concordat.protocol.Decision;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/** Takes in what became of the deliveries of a decision. */
+/** Applies the results of deliveries: acknowledgements, hazards (heuristic outcomes) and failures. */
 final class DeliveryRules {
 
     private DeliveryRules() {}
@@ -27,7 +27,7 @@ final class DeliveryRules {
         });
     }
 
-    /** A hazard exists only of commits: an abort can always be made true by remembering it. */
+    /** Only a commit can have a hazard. A participant can always enforce an abort by recording it. */
     static Transition hazard(CoordinatorState state, Command.ReportHazard command) {
         return onOpenBranch(state, command, command.branch(), (undelivered, branch) -> {
             if (undelivered.decision() == Decision.ABORT || branch.state() == BranchState.HAZARD) {
@@ -56,7 +56,7 @@ final class DeliveryRules {
         });
     }
 
-    /** Runs the step unless the report is late: of a branch that has ended, or of a transaction that has. */
+    /** Runs the step unless the report is late, that is, the branch or the transaction has already ended. */
     private static Transition onOpenBranch(
             CoordinatorState state,
             Command.OfTransaction command,

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.TransactionId;
 
-/** A transaction that something will happen to at a time; ordered by time, then by identifier. */
+/** An index entry for a transaction that is due at a given time. Ordered by time, then by id. */
 record Due(LogTime at, TransactionId id) implements Comparable<Due> {
 
     @Override

@@ -4,32 +4,32 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 
 /**
- * What the outside has to do because an entry was applied. Every replica computes the same effects; deliveries are
- * acted on by the leader alone.
+ * A side effect of applying an entry, to be executed outside the state machine. Every replica computes the same
+ * effects, but only the leader executes deliveries.
  */
 public sealed interface Effect {
 
-    /** A decision was made: deliver it. */
+    /** A decision was made and has to be delivered. */
     record Deliver(Delivery delivery) implements Effect {}
 
-    /** An operator asked to forget the back-off: deliver at once. */
+    /** An operator requested a retry: deliver immediately, ignoring the back-off. */
     record DeliverNow(Delivery delivery) implements Effect {}
 
-    /** Every branch has ended. */
+    /** Every branch of the transaction has ended. */
     record Completed(Finished transaction) implements Effect {}
 
-    /** The transaction left the state after its retention. */
+    /** The transaction was removed from the state after its retention. */
     record Forgotten(TransactionId transaction) implements Effect {}
 
-    /** The leader cannot reach a participant any more. */
+    /** A participant has become unreachable for the leader. */
     record OutOfReach(ParticipantName participant, Outage outage) implements Effect {}
 
-    /** A participant can be reached again; the outage is over. */
+    /** A participant is reachable again, which ends its outage. */
     record BackInReach(ParticipantName participant, Outage outage) implements Effect {}
 
-    /** An operator did something, at this log time: for those who keep a record. */
+    /** An operator performed an action at this log time. For listeners that record such actions. */
     record OperatorActed(LogTime at, Command.OfOperator order) implements Effect {}
 
-    /** An instance came up, came back or moved: deliver to this participant at once. */
+    /** An instance started, came back or changed its address: deliver to its participant immediately. */
     record InstanceUp(ParticipantName participant) implements Effect {}
 }

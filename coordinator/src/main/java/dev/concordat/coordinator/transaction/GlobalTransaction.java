@@ -4,7 +4,7 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A global transaction, one record for each phase with only the moves that are legal there:
+ * A global transaction. Each phase has its own record, which offers only the transitions that are legal in it:
  *
  * <pre>
  * Active ─┬─ commit ─▶ Committing ─ last acknowledgement ─▶ Committed
@@ -25,7 +25,7 @@ public sealed interface GlobalTransaction permits Active, Decided {
         return header().id();
     }
 
-    /** Whether the transaction, if it is known at all, belongs to another principal than this one. */
+    /** Whether the transaction is known and belongs to a principal other than {@code asking}. */
     static boolean isOfAnother(@Nullable GlobalTransaction known, @Nullable String asking) {
         return known != null && !known.header().isOpenTo(asking);
     }

@@ -5,11 +5,12 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a transaction is, whatever its phase.
+ * The attributes that a transaction has in every phase.
  *
- * @param deadline present when it was begun here; then a commit applied later becomes an abort (R5)
- * @param owner the principal who may decide it; null if whoever knows it may
- * @param trace of which its decision was part; null before, and where there was none
+ * @param deadline present if the transaction was begun at the coordinator. A commit applied after it becomes an abort
+ *     (R5)
+ * @param owner the principal that may decide the transaction, or null if any caller that knows its id may
+ * @param trace the trace that the decision belongs to; null before the decision, or if there was no trace
  */
 public record Header(
         TransactionId id,
@@ -18,14 +19,17 @@ public record Header(
         @Nullable String owner,
         @Nullable TraceParent trace) {
 
-    /** In a command: somebody who shares a token with others, or needs none. Owns nothing, and decides nothing of others. */
+    /**
+     * The owner value in the command of an anonymous caller, which shares its token with others or needs none. Such a
+     * caller owns no transactions and cannot decide those of other principals.
+     */
     public static final String NO_NAME = "";
 
     public Header {
         owner = NO_NAME.equals(owner) ? null : owner;
     }
 
-    /** Of one that is not decided yet. */
+    /** Creates the header of an undecided transaction. */
     public Header(TransactionId id, @Nullable String name, @Nullable LogTime deadline, @Nullable String owner) {
         this(id, name, deadline, owner, null);
     }
@@ -38,7 +42,7 @@ public record Header(
         return deciding == null ? this : new Header(id, name, deadline, owner, deciding);
     }
 
-    /** Whether the transaction may be changed for this principal; null stands for the coordinator and its operators. */
+    /** Whether this principal may change the transaction. Null means the coordinator or an operator. */
     boolean isOpenTo(@Nullable String asking) {
         return owner == null || asking == null || owner.equals(asking);
     }

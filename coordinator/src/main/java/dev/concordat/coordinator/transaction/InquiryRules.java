@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers participants in doubt. A participant can thus cause an abort, never a commit, and no abort of a transaction
- * that could still be decided is told before it is in the log (I7).
+ * Computes the outcome for an inquiry about an in-doubt branch. An inquiry can cause an abort but never a commit. While
+ * a transaction can still be decided, abort is returned only after it is in the log (I7).
  */
 final class InquiryRules {
 
@@ -33,7 +33,7 @@ final class InquiryRules {
                 yield new Transition(stored.state(), new Reply.Answered(Outcome.ABORT), stored.effects());
             }
             case Rejection.OutcomeForgotten forgotten -> answered(state, Outcome.ABORT);
-            // It may have been committed before the restore: nobody can say, so nobody is told (R6).
+            // It may have committed before the restore. The outcome is unknown, so it stays pending (R6).
             case Rejection.OutcomeLost lost -> answered(state, Outcome.PENDING);
             case Rejection rejection -> state.rejected(rejection);
         };
@@ -44,8 +44,8 @@ final class InquiryRules {
             case Active active -> Outcome.PENDING;
             case Decided decided ->
                 switch (decided.decision()) {
-                    // A branch outside the decision can never join it any more, nor can another participant's twin of
-                    // one that is in it.
+                    // A branch outside the commit decision can no longer join it. The same holds for another
+                    // participant's branch that has the same id as a committed one.
                     case COMMIT -> isOf(decided.branches().find(branch), participant) ? Outcome.COMMIT : Outcome.ABORT;
                     case ABORT -> Outcome.ABORT;
                 };

@@ -6,12 +6,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One running copy of a participant, as it registered.
+ * One registered process of a participant.
  *
  * @param url base URL of its callbacks; empty if it polls and has no web server
- * @param expiresAt end of its lease by log time; afterwards it counts as down
- * @param channel under which it polls for its orders; null if it receives callbacks
- * @param databases that it uses; empty if it did not name them
+ * @param expiresAt the end of its lease in log time, after which it counts as down
+ * @param channel the channel on which it polls for orders, or null if it receives callbacks
+ * @param databases the databases that it uses; empty if it did not report them
  */
 public record Instance(
         ParticipantName participant,
@@ -47,12 +47,12 @@ public record Instance(
         return now.isBefore(expiresAt);
     }
 
-    /** Whether it named the database with this id. */
+    /** Whether the instance reported the database with this id. */
     public boolean uses(String database) {
         return databases.stream().anyMatch(own -> own.id().equals(database));
     }
 
-    /** Whether both named their databases and share none, so that neither could finish a branch of the other. */
+    /** Whether both instances reported their databases and share none, so neither could finish the other's branches. */
     boolean conflictsWith(Instance other) {
         return !databases.isEmpty()
                 && !other.databases.isEmpty()

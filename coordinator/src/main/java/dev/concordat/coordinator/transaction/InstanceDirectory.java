@@ -6,19 +6,20 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
 /**
- * Which instances each participant has registered. Instances whose lease ran out stay listed as down until
- * {@link #without} or the clean-up of a later registration removes them: one of the same participant, or any when the
- * directory is full.
+ * The registered instances of each participant. An instance whose lease has expired stays listed as down until {@link
+ * #without} or a later registration removes it. A registration cleans up its own participant, or all participants if
+ * the directory is full.
  *
- * @param outages participants that the leader cannot reach; a participant whose last instance leaves has none
+ * @param outages the participants that the leader cannot reach. An outage ends when the participant's last instance is
+ *     removed
  */
 public record InstanceDirectory(
         TreePMap<ParticipantName, TreePMap<String, Instance>> instances, TreePMap<ParticipantName, Outage> outages) {
 
-    /** Most participants. */
+    /** Maximum number of participants. */
     public static final int MAX_PARTICIPANTS = 10_000;
 
-    /** Most instances of one participant. */
+    /** Maximum number of instances per participant. */
     public static final int MAX_INSTANCES = 1_000;
 
     static final InstanceDirectory EMPTY = new InstanceDirectory(TreePMap.empty(), TreePMap.empty());
@@ -28,13 +29,13 @@ public record InstanceDirectory(
         return known == null ? null : known.get(instance);
     }
 
-    /** All instances of the participant, up or down, by name. */
+    /** Returns all instances of the participant, up or down, sorted by name. */
     public List<Instance> of(ParticipantName participant) {
         TreePMap<String, Instance> known = instances.get(participant);
         return known == null ? List.of() : List.copyOf(known.values());
     }
 
-    /** Why and since when the participant cannot be reached, or null if nothing is known against it. */
+    /** Returns why and since when the participant is unreachable, or null if no outage is known. */
     public @Nullable Outage outageOf(ParticipantName participant) {
         return outages.get(participant);
     }

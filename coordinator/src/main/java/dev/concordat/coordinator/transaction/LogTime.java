@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A moment as the log tells it: the largest leader's clock stamped into any entry so far (R4).
+ * A point in log time, which is the largest leader timestamp of any entry so far (R4).
  *
  * @param millis milliseconds since the epoch
  */
 public record LogTime(long millis) implements Comparable<LogTime> {
 
-    /** Before any entry. */
+    /** The time before the first entry. */
     public static final LogTime ZERO = new LogTime(0);
 
     private static final Duration LONGEST = Duration.ofMillis(Long.MAX_VALUE);
@@ -20,12 +20,12 @@ public record LogTime(long millis) implements Comparable<LogTime> {
         return Instant.ofEpochMilli(millis);
     }
 
-    /** This moment and the duration, within the epoch and the end of time: applying an entry must not overflow. */
+    /** Adds the duration, clamped between the epoch and the maximum, because applying an entry must not overflow. */
     public LogTime plus(Duration duration) {
         return moved(millisOf(duration));
     }
 
-    /** This moment less the duration, within the epoch and the end of time. */
+    /** Subtracts the duration, clamped between the epoch and the maximum. */
     public LogTime minus(Duration duration) {
         return moved(-millisOf(duration));
     }

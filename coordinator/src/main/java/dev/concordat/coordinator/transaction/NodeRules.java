@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
-/** Keeps what the nodes say of themselves, and raises the feature level when all of them can follow. */
+/** Stores the nodes' announcements, and raises the feature level when all nodes support it. */
 final class NodeRules {
 
     private NodeRules() {}
@@ -16,7 +16,7 @@ final class NodeRules {
         return state.withNodes(state.nodes().without(command.node())).noted();
     }
 
-    /** Who proposed it looked at an older state, perhaps: what the nodes say now counts. */
+    /** Checks the current announcements again, because the proposer may have seen an older state. */
     static Transition raise(CoordinatorState state, Command.RaiseLevel command) {
         boolean all = state.nodes().levelOfAll(command.members()) >= command.level();
         return all && command.level() > state.nodes().level()

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What operators can do to a transaction that does not end by itself. */
+/** Applies operator commands, such as retry and resolve, for transactions that do not complete automatically. */
 final class OperatorRules {
 
     private OperatorRules() {}
@@ -35,7 +35,7 @@ final class OperatorRules {
         return state.stored(after, effects);
     }
 
-    /** Leaves word of a decision for which it took an operator, because the transaction is somebody else's. */
+    /** Records an operator action if the decision needed operator rights because another principal is the owner. */
     static Transition noting(@Nullable String operator, String word, @Nullable String reason, Transition transition) {
         if (operator == null
                 || !(transition.reply() instanceof Reply.Accepted accepted)
@@ -50,7 +50,7 @@ final class OperatorRules {
         return new Transition(transition.state(), transition.reply(), effects);
     }
 
-    /** Changes nothing: that it stands in the log is what it is for. */
+    /** Changes no state. The command exists only to put the action in the log. */
     static Transition record(CoordinatorState state, Command.RecordAction command) {
         return new Transition(state, new Reply.Noted(), List.of(new Effect.OperatorActed(state.now(), command)));
     }

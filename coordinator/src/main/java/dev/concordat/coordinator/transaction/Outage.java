@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.transaction;
 
 /**
- * A participant cannot be reached, as the leader found.
+ * The leader's finding that a participant is unreachable.
  *
  * @param since log time of the leader's report
- * @param error what kept the last call from arriving
+ * @param error why the last call did not arrive
  */
 public record Outage(LogTime since, String error) {}

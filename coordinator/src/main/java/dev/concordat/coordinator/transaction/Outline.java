@@ -4,13 +4,13 @@ import dev.concordat.protocol.AbortReason;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What finished transactions of one kind have in common. Summaries share it: a service that does the same work again and
- * again names the same branches again and again.
+ * The data that similar finished transactions have in common. Summaries share it, because a service that repeats an
+ * operation lists the same branches each time.
  *
- * @param name of the transactions, if they have one
- * @param owner whose they are, if somebody's (S25)
- * @param reason why they were aborted; null: they were committed
- * @param branches with their votes and where they ended, without the times of it
+ * @param name the transaction name, if any
+ * @param owner the owning principal, if any (S25)
+ * @param reason why the transactions were aborted, or null if they were committed
+ * @param branches the branches with their votes and final states, without timestamps
  */
 public record Outline(
         @Nullable String name,

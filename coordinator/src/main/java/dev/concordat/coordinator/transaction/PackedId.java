@@ -2,7 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.TransactionId;
 
-/** An identifier as the 128 bits that it says: a sixth of what its text takes on the heap, and in the same order. */
+/** A transaction id packed into its 128 bits. It takes a sixth of the heap of the text, and sorts identically. */
 record PackedId(long high, long low) implements Comparable<PackedId> {
 
     private static final String ALPHABET = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -40,7 +40,7 @@ record PackedId(long high, long low) implements Comparable<PackedId> {
         return new TransactionId(new String(text));
     }
 
-    /** The time inside it. */
+    /** Returns the timestamp contained in the id. */
     LogTime createdAt() {
         return new LogTime(high >>> 16);
     }

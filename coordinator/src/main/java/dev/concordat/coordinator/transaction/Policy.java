@@ -3,15 +3,15 @@ package dev.concordat.coordinator.transaction;
 import java.time.Duration;
 
 /**
- * Cluster-wide bounds that the state machine judges by. They live in the log, because replicas configured differently
- * would otherwise compute different states from the same entries.
+ * The cluster-wide limits that the state machine applies. They are stored in the log, because differently configured
+ * replicas would otherwise compute different states from the same entries.
  *
- * @param maxLifetime age beyond which an unknown identifier counts as forgotten, and the longest timeout
- * @param outcomeRetention how long a finished transaction is remembered, at least {@code maxLifetime}
+ * @param maxLifetime the age beyond which an unknown id counts as forgotten, and the maximum timeout
+ * @param outcomeRetention how long a finished transaction is retained, at least {@code maxLifetime}
  */
 public record Policy(Duration maxLifetime, Duration outcomeRetention) {
 
-    /** What holds until a leader has written its own. */
+    /** The policy that applies until a leader has written its own. */
     public static final Policy DEFAULT = new Policy(Duration.ofHours(1), Duration.ofHours(1));
 
     public Policy {

@@ -1,17 +1,17 @@
 package dev.concordat.coordinator.transaction;
 
 /**
- * The protocol: from a state and a command follow the next state, the reply, and what is to be done. Pure; every replica
- * computes the same from the same entries.
+ * The state machine's transition function: computes the next state, the reply and the effects from a state and a
+ * command. It is pure, so every replica computes the same results from the same entries.
  */
 public final class Protocol {
 
     private Protocol() {}
 
     /**
-     * Applies one command. Total and deterministic: never throws for any command and any stamp.
+     * Applies one command. Total and deterministic: it never throws, for any command or timestamp.
      *
-     * @param before the state that the log has established so far
+     * @param before the state after all earlier commands
      * @param stamp the leader's clock when it appended the entry
      */
     public static Transition apply(CoordinatorState before, Command command, LogTime stamp) {

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.transaction;
 
 import java.util.List;
 
-/** Keeps which participants cannot be reached, so that every node says the same of them. Nothing is decided by it. */
+/** Tracks which participants are unreachable, so that every node reports the same. No decision depends on it. */
 final class ReachRules {
 
     private ReachRules() {}
@@ -18,7 +18,7 @@ final class ReachRules {
                             new Reply.Noted(),
                             List.of(new Effect.BackInReach(command.participant(), known)));
         }
-        // Whoever has left may have been called until then; the outage would last for ever.
+        // A participant may have deregistered while it was being called. Its outage would then never end.
         if (known != null || directory.of(command.participant()).isEmpty()) {
             return state.noted();
         }

@@ -4,7 +4,7 @@ import dev.concordat.protocol.ParticipantName;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps the leases of the participants' instances. */
+/** Maintains the leases of participant instances. */
 final class RegistrationRules {
 
     private RegistrationRules() {}
@@ -45,7 +45,7 @@ final class RegistrationRules {
                 cameUp(command.participant(), directory.outageOf(command.participant())));
     }
 
-    /** Who registers anew counts as back, until a call says otherwise. */
+    /** A new registration ends the participant's outage, until a call to it fails again. */
     private static List<Effect> cameUp(ParticipantName participant, @Nullable Outage ended) {
         Effect up = new Effect.InstanceUp(participant);
         return ended == null ? List.of(up) : List.of(up, new Effect.BackInReach(participant, ended));

@@ -4,57 +4,57 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
 
-/** Why a command changed nothing. An expected answer, not an error. */
+/** The reason why a command changed nothing. This is an expected result, not an error. */
 public sealed interface Rejection {
 
-    /** The identifier was never seen. */
+    /** The id was never seen. */
     record TransactionUnknown(TransactionId transaction) implements Rejection {}
 
-    /** The identifier is older than the horizon and not known any longer; says neither commit nor abort (R5). */
+    /** The id is older than the horizon and no longer known. This implies neither commit nor abort (R5). */
     record OutcomeForgotten(TransactionId transaction) implements Rejection {}
 
     /**
-     * The identifier is not known to be decided, and belongs to the time that a restore from a backup has lost: it may
-     * have been decided, either way, where nobody remembers (R6).
+     * The id has no known decision and was created in the period that a restore from a backup has lost. It may have
+     * been committed or aborted (R6).
      *
-     * @param until identifiers created up to then are concerned
+     * @param until ids created up to this time are affected
      */
     record OutcomeLost(TransactionId transaction, LogTime until) implements Rejection {}
 
-    /** It belongs to another principal than the one who asks. */
+    /** The transaction belongs to a principal other than the caller. */
     record NotOwner(TransactionId transaction) implements Rejection {}
 
-    /** The time inside the identifier is too far ahead. */
+    /** The timestamp in the id is too far in the future. */
     record IdFromTheFuture(TransactionId transaction) implements Rejection {}
 
-    /** Decided, so nothing can be added. */
+    /** The transaction is decided, so nothing can be added to it. */
     record AlreadyDecided(Decided transaction) implements Rejection {}
 
-    /** Decided to commit, so it cannot be aborted. */
+    /** The decision is commit, so the transaction cannot be aborted. */
     record AlreadyCommitted(Decided transaction) implements Rejection {}
 
-    /** One name stands for two different branches, or for one outside the decision. */
+    /** One id refers to two different branches, or to a branch that is not part of the decision. */
     record BranchConflict(TransactionId transaction, BranchId branch) implements Rejection {}
 
     /** The transaction has no such branch. */
     record BranchUnknown(TransactionId transaction, BranchId branch) implements Rejection {}
 
-    /** A branch known to the state has no vote in the entry: ask it, and propose again (R3). */
+    /** A known branch has no vote. The caller must request the vote and propose again (R3). */
     record VotesMissing(TransactionId transaction, List<Branch> branches) implements Rejection {
         public VotesMissing {
             branches = List.copyOf(branches);
         }
     }
 
-    /** More than {@link dev.concordat.protocol.Limits#MAX_BRANCHES} branches. */
+    /** The transaction would exceed {@link dev.concordat.protocol.Limits#MAX_BRANCHES} branches. */
     record TooManyBranches(TransactionId transaction) implements Rejection {}
 
-    /** There is no decision that an operator could end, or the branch ended otherwise. */
+    /** The transaction is undecided, or the branch has already ended in another way. */
     record NotResolvable(TransactionId transaction, BranchId branch) implements Rejection {}
 
-    /** Another instance of the participant is up and shares no database with the one that registers. */
+    /** Another instance of the participant is up and shares no database with the registering one. */
     record DatabaseConflict(Instance rejected, Instance registered) implements Rejection {}
 
-    /** More participants or instances than the directory holds. */
+    /** The directory's limit on participants or instances is reached. */
     record DirectoryFull() implements Rejection {}
 }

@@ -2,25 +2,25 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.Outcome;
 
-/** What applying a command returned; the same on every replica. */
+/** The result that applying a command returns to its proposer. It is the same on every replica. */
 public sealed interface Reply {
 
     /**
-     * The transaction as it now stands, with whatever decision it has: not necessarily the one proposed (R2).
+     * The transaction in its current state. Its decision is not necessarily the proposed one (R2).
      *
      * @param changed false if the command had been applied before
      */
     record Accepted(GlobalTransaction transaction, boolean changed) implements Reply {}
 
-    /** Answer to an inquiry. */
+    /** The outcome for an inquiry. */
     record Answered(Outcome outcome) implements Reply {}
 
-    /** A lease was given or renewed. */
+    /** A lease was granted or renewed. */
     record Leased(Instance instance) implements Reply {}
 
-    /** Nothing to say. */
+    /** The command was applied and has no result. */
     record Noted() implements Reply {}
 
-    /** Nothing was changed. */
+    /** The command was rejected and changed nothing. */
     record Rejected(Rejection rejection) implements Reply {}
 }

@@ -1,14 +1,14 @@
 package dev.concordat.coordinator.transaction;
 
 /**
- * What an operator said of a branch that could never acknowledge.
+ * An operator's record of the actual outcome of a branch that could never acknowledge.
  *
- * @param outcome what the operator found at the participant
- * @param operator who said so
+ * @param outcome the outcome that the operator found at the participant
+ * @param operator the operator's name
  */
 public record Resolution(Found outcome, String reason, String operator) {
 
-    /** What became of the branch, by an operator's own look. */
+    /** The outcome of the branch, as verified by the operator. */
     public enum Found {
         COMMITTED("committed"),
         ABORTED("aborted");

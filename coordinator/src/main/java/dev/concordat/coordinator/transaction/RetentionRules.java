@@ -8,18 +8,22 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
 /**
- * Bounds what finished transactions take: whole at first, then a summary, forgotten when their retention has passed. All of it
- * a little with each command, judged by counts and log time alone, so that every replica does the same.
+ * Limits the memory that finished transactions use. They are kept in full at first, then as summaries, and are
+ * forgotten after their retention. Each command does a small part of this work, based only on counts and log time, so
+ * that every replica does the same.
  */
 final class RetentionRules {
 
-    /** Most transactions forgotten while one command is applied, so that applying stays short. */
+    /** Maximum number of transactions forgotten per command, which keeps applying fast. */
     static final int MAX_FORGOTTEN_AT_ONCE = 16;
 
-    /** Most transactions summarized while one command is applied. */
+    /** Maximum number of transactions summarized per command. */
     static final int MAX_SUMMARIZED_AT_ONCE = 256;
 
-    /** Finished transactions kept whole, about. A change of it needs a feature level, as replicas must agree. */
+    /**
+     * Approximate number of finished transactions kept in full. Changing it needs a new feature level, because replicas
+     * must agree.
+     */
     static final int MOST_WHOLE = 10_000;
 
     private static final long NANOS_OF_A_SECOND = 1_000_000_000;
@@ -36,7 +40,7 @@ final class RetentionRules {
         TransactionTable remaining = state.table();
         while (due.size() < MAX_FORGOTTEN_AT_ONCE) {
             Due first = first(remaining.retained(), remaining.presumed());
-            // What may be forgotten must be too old to be decided anew (I6).
+            // A transaction may be forgotten only when its id is too old to be decided again (I6).
             if (first == null || !hasPassed(state, first.at()) || !state.isTooOld(first.id())) {
                 break;
             }
@@ -58,7 +62,10 @@ final class RetentionRules {
         return new Transition(state.withTable(remaining), applied.reply(), effects);
     }
 
-    /** Of both kinds by time: builds before level 3 know one order only, and forget by it (I12). */
+    /**
+     * Returns the earliest entry of both sets. Versions before level 3 keep a single index and forget in that order
+     * (I12).
+     */
     private static @Nullable Due first(TreePSet<Due> retained, TreePSet<Due> presumed) {
         if (retained.isEmpty() || presumed.isEmpty()) {
             TreePSet<Due> rest = retained.isEmpty() ? presumed : retained;
@@ -72,8 +79,8 @@ final class RetentionRules {
     }
 
     /**
-     * Summarizes the oldest when there are too many, or when one has been kept whole for half its retention: then those
-     * of the first quarter too, so that they go in groups.
+     * Summarizes the oldest transactions when there are too many, or when one has been kept in full for half its
+     * retention. The latter also summarizes those past a quarter of their retention, so that they go in batches.
      */
     private static Transition summarizeDue(Transition applied) {
         CoordinatorState state = applied.state();
@@ -98,7 +105,7 @@ final class RetentionRules {
         return new Transition(state.withTable(state.table().summarized(due)), applied.reply(), applied.effects());
     }
 
-    /** What {@link Duration#dividedBy} says, without the decimals that it makes; this is asked with every command. */
+    /** Equivalent to {@link Duration#dividedBy} without its decimal arithmetic, because this runs for every command. */
     private static Duration part(Duration whole, int of) {
         long rest = whole.getSeconds() % of * NANOS_OF_A_SECOND + whole.getNano();
         return Duration.ofSeconds(whole.getSeconds() / of, rest / of);

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.transaction;
 
-/** The phase of a transaction, as shown to people. */
+/** The phase of a transaction, as shown to users. */
 public enum Status {
     ACTIVE("active"),
     COMMITTING("committing"),

@@ -8,19 +8,19 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The summaries of finished transactions, ordered by identifier, in blocks. Persistent: a change copies the blocks that it
- * concerns and the list of them, which for a million is some thousand references.
+ * The summaries of finished transactions, ordered by id and stored in blocks. A persistent data structure: a change
+ * copies the affected blocks and the block list, about a thousand references for a million summaries.
  *
- * @param blocks none of them overlapping
- * @param size summaries in all of them
- * @param oldest the block whose transactions had all ended first; null if there is none
+ * @param blocks the blocks, which do not overlap
+ * @param size the total number of summaries
+ * @param oldest the block whose last completion is the earliest, or null if there are no blocks
  */
 public record Summaries(
         List<SummaryBlock> blocks, int size, @Nullable SummaryBlock oldest) {
 
     static final Summaries NONE = new Summaries(List.of(), 0, null);
 
-    /** What a snapshot held. */
+    /** Rebuilds the summaries from the blocks of a snapshot. */
     static Summaries of(List<SummaryBlock> blocks) {
         int size = 0;
         for (int i = 0; i < blocks.size(); i++) {
@@ -80,7 +80,7 @@ public record Summaries(
         return newest;
     }
 
-    /** The last block that begins with this identifier or before it, or the first one. */
+    /** Returns the index of the last block that starts at or before this id, or else of the first block. */
     private int placeOf(PackedId id) {
         int low = 0;
         int high = blocks.size() - 1;
@@ -95,7 +95,11 @@ public record Summaries(
         return low;
     }
 
-    /** @param more in order, none of them known */
+    /**
+     * Returns a copy with additional summaries.
+     *
+     * @param more new summaries, sorted by id
+     */
     Summaries plus(List<Summary> more) {
         if (more.isEmpty()) {
             return this;

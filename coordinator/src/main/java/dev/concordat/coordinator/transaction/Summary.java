@@ -3,8 +3,8 @@ package dev.concordat.coordinator.transaction;
 import dev.concordat.protocol.TransactionId;
 
 /**
- * What is kept of a finished transaction in the end: enough to answer whoever asks again as before. Its deadline, the times
- * of its deliveries and most of its timeline are gone.
+ * The compact form of a finished transaction, which suffices to give repeated requests the same reply. It omits the
+ * deadline, the delivery times and most of the timeline.
  */
 record Summary(PackedId packed, long decidedAt, long completedAt, Outline outline) implements Comparable<Summary> {
 
@@ -16,7 +16,7 @@ record Summary(PackedId packed, long decidedAt, long completedAt, Outline outlin
                 Outline.of(finished));
     }
 
-    /** The transaction as far as it is remembered, for the same rules as any other. */
+    /** Rebuilds the transaction from the retained data, so that the usual rules apply to it. */
     Finished transaction() {
         TransactionId id = packed.id();
         Header header = new Header(id, outline.name(), null, outline.owner());

@@ -8,28 +8,28 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Summaries of neighbouring identifiers in a few arrays: 34 bytes each, and what they have in common once. Immutable; a
- * snapshot holds it as it is, so that every replica has the same blocks (I12).
+ * The summaries of adjacent ids, packed into arrays: 34 bytes each, with shared data stored once. Immutable. A snapshot
+ * stores the block unchanged, so that every replica has the same blocks (I12).
  */
 public final class SummaryBlock {
 
-    /** Most summaries of one block: few enough to copy when one comes in between. */
+    /** Maximum number of summaries per block, small enough to copy the block on an insert. */
     static final int MOST = 1_024;
 
-    /** Outlines that a new one is compared with. Who invents names without end pays for them in bytes, not in time. */
+    /** Maximum number of outlines that a new one is compared with. Unbounded distinct names cost memory, not time. */
     private static final int MOST_COMPARED = 64;
 
     /** High and low half of each identifier. */
     private final long[] ids;
-    /** Of the decision and the completion of each. */
+    /** Decision time and completion time of each summary. */
     private final long[] times;
-    /** Where each one's outline is. */
+    /** Index of each summary's outline. */
     private final short[] kinds;
 
     private final Outline[] outlines;
     private final long lastCompletion;
 
-    /** None of the arrays is used elsewhere. */
+    /** Takes ownership of the arrays, which must not be used elsewhere. */
     private SummaryBlock(long[] ids, long[] times, short[] kinds, Outline[] outlines) {
         this.ids = ids;
         this.times = times;
@@ -43,9 +43,9 @@ public final class SummaryBlock {
     }
 
     /**
-     * What a snapshot held, in the order of the accessors.
+     * Rebuilds a block from a snapshot. The parameters are in the order of the accessors.
      *
-     * @throws IllegalArgumentException if it is not in order, or not whole
+     * @throws IllegalArgumentException if the data is unsorted or incomplete
      */
     public static SummaryBlock of(long[] ids, long[] times, int[] kinds, List<Outline> outlines) {
         int size = kinds.length;
@@ -64,7 +64,7 @@ public final class SummaryBlock {
         return block;
     }
 
-    /** Some of many in a block of their own, with the outlines that they need in the order in which they need them. */
+    /** Creates a block from a range of summaries, with only the outlines that they use, in order of first use. */
     private static SummaryBlock part(long[] ids, long[] times, int[] kinds, List<Outline> outlines, int from, int to) {
         short[] places = new short[outlines.size()];
         Arrays.fill(places, (short) -1);
@@ -84,15 +84,15 @@ public final class SummaryBlock {
                 needed.toArray(Outline[]::new));
     }
 
-    /** Blocks of about the same size that hold these. */
+    /** Distributes the summaries over blocks of about equal size. */
     static List<SummaryBlock> of(List<Summary> ordered) {
         return new SummaryBlock(new long[0], new long[0], new short[0], new Outline[0]).plus(ordered);
     }
 
     /**
-     * This one with more between its own, or several instead of it if that is too many.
+     * Returns this block merged with more summaries, split into several blocks if it would be too large.
      *
-     * @param more in order, none of them in this block
+     * @param more summaries that are not in this block, sorted by id
      */
     List<SummaryBlock> plus(List<Summary> more) {
         int sum = size() + more.size();

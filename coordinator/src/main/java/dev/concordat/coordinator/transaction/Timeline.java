@@ -6,10 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What happened to a transaction, oldest first. Events that a caller could repeat for ever are dropped beyond
- * {@value #MAX_REPEATABLE_SIZE}.
+ * The events of a transaction, oldest first. Events that a caller could repeat indefinitely are dropped once there are
+ * {@value #MAX_REPEATABLE_SIZE} events.
  *
- * @param isSummary whether only decision and completion are left of it
+ * @param isSummary whether only the decision and the completion remain
  */
 public record Timeline(List<TransactionEvent> events, boolean isSummary) {
 
@@ -24,7 +24,7 @@ public record Timeline(List<TransactionEvent> events, boolean isSummary) {
         this(events, false);
     }
 
-    /** What a summary still tells. */
+    /** Creates the reduced timeline of a summarized transaction. */
     static Timeline summary(LogTime decidedAt, @Nullable AbortReason reason, LogTime completedAt) {
         TransactionEvent decided = reason == null
                 ? new TransactionEvent(decidedAt, TransactionEvent.Kind.COMMIT_DECIDED, null)

@@ -2,11 +2,11 @@ package dev.concordat.coordinator.transaction;
 
 import org.jspecify.annotations.Nullable;
 
-/** One line of a transaction's timeline, at log time. */
+/** One event in a transaction's timeline, with its log time. */
 public record TransactionEvent(
         LogTime at, Kind kind, @Nullable String detail) {
 
-    /** What happened. */
+    /** The type of an event. */
     public enum Kind {
         BEGUN("begun", true),
         BRANCH_ENLISTED("branch-enlisted", true),
@@ -31,7 +31,7 @@ public record TransactionEvent(
             return wireName;
         }
 
-        /** Whether the protocol itself bounds how often it happens to one transaction. */
+        /** Whether the protocol itself limits how often this event occurs in one transaction. */
         boolean isNaturallyBounded() {
             return naturallyBounded;
         }

@@ -15,16 +15,17 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
- * Every transaction that is remembered, with the orders in which time concerns them. Persistent: a snapshot writer or a
- * reader keeps its version while later entries are applied.
+ * All retained transactions, with indexes by deadline and retention. A persistent data structure: a snapshot writer or
+ * a reader keeps its version while later entries are applied.
  *
- * @param byId those that are kept whole, oldest identifier first
- * @param unfinished active, committing or aborting
- * @param deadlines active ones by deadline
- * @param retained finished ones that may be summarized and forgotten, by the time from which their retention counts
- * @param presumed unacknowledged aborts that may be forgotten, by the same
- * @param summaries all other finished ones
- * @param lostUntil a restore has lost decisions of identifiers created up to then; {@link LogTime#ZERO} if none was
+ * @param byId the transactions kept in full, oldest id first
+ * @param unfinished the active, committing and aborting transactions
+ * @param deadlines the active transactions, by deadline
+ * @param retained the finished transactions that may be summarized and forgotten, by the start of their retention
+ * @param presumed the unacknowledged aborts that may be forgotten, by the start of their retention
+ * @param summaries all other finished transactions
+ * @param lostUntil a restore has lost the decisions of ids created up to this time; {@link LogTime#ZERO} if there was
+ *     no restore
  */
 public record TransactionTable(
         TreePMap<TransactionId, GlobalTransaction> byId,
@@ -35,14 +36,17 @@ public record TransactionTable(
         Summaries summaries,
         LogTime lostUntil) {
 
-    /** The natural order; by a comparator, as these are searched for every command, and a call by interface costs more. */
+    /**
+     * The natural order as an explicit comparator, because every command searches these trees and the call through
+     * {@link Comparable} costs more.
+     */
     private static final Comparator<TransactionId> BY_AGE = TransactionId::compareTo;
 
     private static final Comparator<Due> BY_TIME = Due::compareTo;
 
     static final TransactionTable EMPTY = of(Summaries.NONE, LogTime.ZERO);
 
-    /** One that knows of summaries and of a restore, and of nothing else. */
+    /** Creates a table that contains only summaries and the period lost by a restore. */
     static TransactionTable of(Summaries summaries, LogTime lostUntil) {
         return new TransactionTable(
                 TreePMap.empty(BY_AGE),
@@ -55,9 +59,10 @@ public record TransactionTable(
     }
 
     /**
-     * This one with what a snapshot held beside it. Built at once: to put in a million one by one takes several times as long.
+     * Returns this table with the full transactions of a snapshot. Builds the trees in bulk, because inserting a
+     * million transactions one by one takes several times as long.
      *
-     * @throws IllegalArgumentException if a transaction is there twice
+     * @throws IllegalArgumentException if a transaction occurs twice
      */
     TransactionTable filled(Iterable<GlobalTransaction> transactions) {
         TreeMap<TransactionId, GlobalTransaction> all = new TreeMap<>(BY_AGE);
@@ -86,7 +91,7 @@ public record TransactionTable(
                 lostUntil);
     }
 
-    /** Those whose decision is known, for a restore that lost everything else of that time. */
+    /** Returns a table of only the decided transactions, for a restore that has lost everything else of that period. */
     TransactionTable decidedOnly(LogTime lost) {
         TransactionTable decided = of(summaries, lost);
         for (GlobalTransaction transaction : byId.values()) {
@@ -97,12 +102,12 @@ public record TransactionTable(
         return decided;
     }
 
-    /** Whether a restore may have lost the decision of the identifier, if it is not in this table. */
+    /** Whether a restore may have lost the decision of the id, provided that the id is not in this table. */
     boolean mayBeLost(TransactionId id) {
         return lostUntil.millis() > 0 && id.createdAtMillis() <= lostUntil.millis();
     }
 
-    /** Transactions remembered, finished ones too. */
+    /** Returns the number of retained transactions, including finished ones. */
     public int size() {
         return byId.size() + summaries.size();
     }
@@ -112,7 +117,7 @@ public record TransactionTable(
         return whole == null ? summaries.find(id) : whole;
     }
 
-    /** Every finished transaction that completed then or later, whole or summarized; in no order. */
+    /** Returns every transaction, full or summarized, that completed at or after {@code time}, in no defined order. */
     public Iterable<Finished> finishedSince(LogTime time) {
         return () -> Stream.concat(
                         byId.values().stream()
@@ -124,11 +129,11 @@ public record TransactionTable(
     }
 
     /**
-     * The newest summaries.
+     * Returns the newest summaries.
      *
-     * @param before only those with a smaller identifier; null: all
-     * @param createdUntil only those created then or earlier
-     * @param wanted asked once for many of them
+     * @param before exclusive upper limit of the id, or null for no limit
+     * @param createdUntil inclusive upper limit of the creation time
+     * @param wanted a filter, evaluated once for an outline that many summaries share
      */
     public List<Finished> newestSummaries(
             @Nullable TransactionId before, LogTime createdUntil, Predicate<Outline> wanted, int limit) {
@@ -163,7 +168,7 @@ public record TransactionTable(
                 lostUntil);
     }
 
-    /** Most changes leave most places as they are, and each change of a tree copies a branch of it. */
+    /** Skips the update if the index entry is unchanged, as most are, because each update copies a path of the tree. */
     private static <T> TreePSet<T> moved(TreePSet<T> set, @Nullable T from, @Nullable T to) {
         if (Objects.equals(from, to)) {
             return set;
@@ -182,7 +187,7 @@ public record TransactionTable(
         return new TransactionTable(byId, unfinished, deadlines, retained, presumed, changed, lostUntil);
     }
 
-    /** Keeps only summaries of these finished transactions. */
+    /** Replaces these finished transactions with their summaries. */
     TransactionTable summarized(List<TransactionId> ids) {
         TransactionTable rest = this;
         List<Summary> added = new ArrayList<>(ids.size());
@@ -211,20 +216,20 @@ public record TransactionTable(
                 && after.branches().all().size() == before.branches().all().size();
     }
 
-    /** Without the block of summaries that is due first. */
+    /** Returns a copy without the summary block that is due first. */
     TransactionTable withoutOldestSummaries() {
         SummaryBlock oldest = summaries.oldest();
         return oldest == null ? this : withSummaries(summaries.without(oldest));
     }
 
-    /** From when the retention of a whole block counts; the same rule as for one transaction. */
+    /** Returns when the retention of a whole block starts, by the same rule as for one transaction. */
     LogTime retentionOf(SummaryBlock block) {
         LogTime ended =
                 LogTime.max(new LogTime(block.lastCompletion()), block.last().createdAt());
         return LogTime.max(ended, lostUntil.isBefore(block.first().createdAt()) ? LogTime.ZERO : lostUntil);
     }
 
-    /** Where a transaction stands in each of the orders; null where it does not. */
+    /** A transaction's entry in each index, or null if it is not in that index. */
     private record Places(
             @Nullable TransactionId unfinished,
             @Nullable Due deadline,
@@ -248,9 +253,9 @@ public record TransactionTable(
     }
 
     /**
-     * From when the retention counts, in the words of the rules below; what a backup knew counts from the restore, since
-     * nobody could ask meanwhile, and its aborts stay until they are acknowledged: for want of an answer, whoever asks
-     * later would be told nothing for ever.
+     * Returns when the retention starts: {@link #usualRetentionOf}, adjusted for a restore. For transactions from a
+     * backup it starts at the restore, because no inquiry was possible in between. Their aborts are kept until they are
+     * acknowledged, because a later inquiry would otherwise stay pending forever.
      */
     private @Nullable Due retentionOf(GlobalTransaction transaction) {
         Due due = usualRetentionOf(transaction);
@@ -261,10 +266,10 @@ public record TransactionTable(
     }
 
     /**
-     * From when the retention counts. An unacknowledged commit has none, nor has one that an operator ended (R7). An
-     * unacknowledged abort may go: whoever asks later is told to abort, because the identifier is too old by then. The
-     * identifier's own time counts too, since its maker's clock may be ahead: a forgotten identifier must be too old to
-     * be decided anew (I6).
+     * Returns when the retention starts, or null if the transaction must be kept. An unacknowledged commit is kept, and
+     * so is a transaction that an operator resolved (R7). An unacknowledged abort may be forgotten: a later inquiry
+     * returns abort, because the id is too old by then. The id's own timestamp counts too, because its creator's clock
+     * may be ahead and a forgotten id must be too old to be decided again (I6).
      */
     private static @Nullable Due usualRetentionOf(GlobalTransaction transaction) {
         LogTime ended =

@@ -7,13 +7,13 @@ import java.util.List;
 public sealed interface Undelivered extends Decided permits Committing, Aborting {
 
     /**
-     * The same transaction with other branches; completed if none of them is open any more.
+     * Returns a copy with the given branches, completed if none of them is open any more.
      *
-     * @param now when that was found
+     * @param now the log time of the change
      */
     Decided with(Branches changed, Timeline extended, LogTime now);
 
-    /** What still has to be delivered, in branch order. */
+    /** Returns the outstanding deliveries, in branch order. */
     default List<Delivery> deliveries() {
         List<Delivery> outstanding = new ArrayList<>();
         for (Branch branch : branches().all()) {

@@ -1,7 +1,8 @@
 /**
- * The protocol itself, pure. Applying a {@link Command} to a {@link CoordinatorState} gives the next state, a {@link
- * Reply} and {@link Effect}s. No I/O, clock, randomness, threads or unordered iteration may enter, so that every
- * replica computes the same, and a simulation can run it from a seed.
+ * The two-phase commit protocol as a pure state machine. Applying a {@link Command} to a {@link CoordinatorState}
+ * yields the next state, a {@link Reply} and {@link Effect}s. This package must not use I/O, clocks, randomness,
+ * threads or unordered iteration, so that every replica computes the same results and a simulation can run it from a
+ * seed.
  */
 @NullMarked
 package dev.concordat.coordinator.transaction;

@@ -16,16 +16,18 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream whose file appears, complete, when the stream is closed. Found before the class of the same name in Ratis,
- * which renames the file and does not force the directory: after a power cut a node could forget its vote (S19).
- * It also renames after a write that failed: on a full disk the vote would be replaced by an empty file. Used by
- * Ratis for the vote, the members and the digests of snapshots. Not safe for use by many threads.
+ * An output stream whose file appears atomically and durably when the stream is closed. Ratis uses it for the vote, the
+ * members and the digests of snapshots. Not thread-safe.
+ *
+ * <p>This class shadows the Ratis class of the same name, which renames the file without syncing the directory, so a
+ * node could lose its vote in a power cut (S19). That class also renames after a failed write, so on a full disk an
+ * empty file would replace the vote.
  */
 public final class AtomicFileOutputStream extends FilterOutputStream {
 
     public static final String TMP_EXTENSION = ".tmp";
 
-    /** Ratis makes these streams itself and goes on when one fails; so whoever must know is found by the directory. */
+    /** Failure listeners by directory. Ratis creates these streams itself, and continues when one fails. */
     private static final Map<Path, BiConsumer<Path, IOException>> FAILURES = new ConcurrentHashMap<>();
 
     private final FileOutputStream file;
@@ -49,15 +51,17 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         this.temporary = temporary.toPath().toAbsolutePath();
     }
 
-    /** Fails to link if the class in Ratis was found instead of this one; so a node with a wrong class path stops. */
+    /**
+     * Fails to link if the Ratis class was loaded instead of this one, so that a node with a wrong class path stops.
+     */
     public static void requireForcedDirectory() {}
 
-    /** From now on tells of every file directly in this directory that could not be replaced; replaces an earlier one. */
+    /** Sets the listener for files directly in this directory that could not be replaced. Replaces any earlier one. */
     public static void onFailure(Path directory, BiConsumer<Path, IOException> listener) {
         FAILURES.put(directory.toAbsolutePath().normalize(), listener);
     }
 
-    /** Ends {@link #onFailure}, unless another listener took the place meanwhile. */
+    /** Removes the listener set by {@link #onFailure}, unless another one has replaced it. */
     public static void endOnFailure(Path directory, BiConsumer<Path, IOException> listener) {
         FAILURES.remove(directory.toAbsolutePath().normalize(), listener);
     }
@@ -102,7 +106,7 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
         return closed;
     }
 
-    /** Makes the file durable under its name; after a failed write leaves the old one in its place. */
+    /** Makes the file durable under its target name. After a failed write, leaves the old file in place. */
     @Override
     public void close() throws IOException {
         if (closed) {

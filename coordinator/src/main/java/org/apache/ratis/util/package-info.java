@@ -1,5 +1,5 @@
 /**
- * One class that takes the place of the class of the same name in Ratis, which does not survive a power cut
+ * A replacement for the Ratis class {@code AtomicFileOutputStream}, whose writes can be lost in a power cut
  * (docs/adr/0005-raft-meta-durability.md). Nothing else belongs here.
  */
 @NullMarked

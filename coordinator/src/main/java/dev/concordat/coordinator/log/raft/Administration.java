@@ -32,14 +32,21 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.util.TimeDuration;
 import org.jspecify.annotations.Nullable;
 
-/** Asks nodes about their group and tells the leader to change it, over the log's own port, this node included. */
+/**
+ * A client for Raft administration: queries nodes about their group, and sends membership changes to the leader. It
+ * always uses the Raft port, even for this node.
+ */
 final class Administration implements AutoCloseable {
 
     private final ClientId client = ClientId.randomId();
     private final RaftGroupId group;
     private final RaftClientRpc rpc;
 
-    /** @param answerWithin longest wait for an answer */
+    /**
+     * Creates a client for the group.
+     *
+     * @param answerWithin the timeout for each request
+     */
     Administration(RaftGroupId group, Wire wire, Duration answerWithin) {
         this.group = group;
         RaftProperties own = new RaftProperties(wire.properties());
@@ -49,9 +56,9 @@ final class Administration implements AutoCloseable {
     }
 
     /**
-     * What the peer sees if it leads.
+     * Queries the peer for the leader's view of the membership.
      *
-     * @return empty if it does not
+     * @return empty if the peer is not the leader
      */
     Optional<MembershipView> ask(RaftPeer peer) throws IOException {
         RaftClientReply reply = send(peer, new GroupInfoRequest(client, peer.getId(), group, EntrySender.newCall()));
@@ -63,12 +70,12 @@ final class Administration implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Whether the peer, leading or not, has applied an entry in which that node made itself known. */
+    /** Whether the peer, leader or not, has applied an entry in which the given node announced itself. */
     boolean knows(RaftPeer peer, String node) throws IOException {
         return saysYes(peer, node);
     }
 
-    /** Whether the peer's disk has room for new work. */
+    /** Whether the peer has enough free disk space for new work. */
     boolean hasRoom(RaftPeer peer) throws IOException {
         return saysYes(peer, CoordinatorStateMachine.ROOM);
     }
@@ -87,7 +94,7 @@ final class Administration implements AutoCloseable {
         return reply.isSuccess() && reply.getMessage().getContent().equals(CoordinatorStateMachine.KNOWN);
     }
 
-    /** Sets the members, provided that they are still as in {@code before} and no other change is under way. */
+    /** Sets the members, provided that they are still as in {@code before} and no other change is in progress. */
     void set(RaftPeer leader, MembershipView before, MembershipStep.Set after) throws IOException {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
@@ -100,7 +107,7 @@ final class Administration implements AutoCloseable {
                 leader, new SetConfigurationRequest(client, leader.getId(), group, EntrySender.newCall(), arguments)));
     }
 
-    /** Blocks new entries on the leader for at most {@code bound}. */
+    /** Transfers leadership, which blocks new entries on the leader for at most {@code bound}. */
     void transfer(RaftPeer leader, String to, Duration bound) throws IOException {
         require(send(
                 leader,

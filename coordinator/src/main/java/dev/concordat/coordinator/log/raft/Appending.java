@@ -15,9 +15,9 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append from its first attempt to its replies, on a thread of its own. Attempts are repeated within the bounds of
- * {@link RaftOptions.Timing}: an entry that gets into the log twice does no harm, since commands are idempotent, and the
- * first of the twins brings the replies.
+ * Runs one append, from the first attempt to the replies, on a thread of its own. Attempts are repeated within the
+ * limits of {@link RaftOptions.Timing}. A duplicate entry is harmless, because commands are idempotent, and the first
+ * copy provides the replies.
  */
 final class Appending {
 
@@ -35,7 +35,9 @@ final class Appending {
         this.timing = timing;
     }
 
-    /** Blocks until the replies are there; fails as {@link dev.concordat.coordinator.log.ReplicatedLog#append}. */
+    /**
+     * Blocks until the replies are available. Fails like {@link dev.concordat.coordinator.log.ReplicatedLog#append}.
+     */
     List<Reply> append(List<Command> commands) {
         Replica.Expected expected = replica.expect();
         appends.expect(expected.sequence());
@@ -68,7 +70,7 @@ final class Appending {
                     }
                 }
             }
-            // Before it is sent again: meanwhile the first one may have come through.
+            // Wait briefly before resending: an earlier attempt may have succeeded meanwhile.
             if (isThere(expected, PAUSE)) {
                 return expected.replies().join();
             }
@@ -91,7 +93,10 @@ final class Appending {
         }
     }
 
-    /** The leader has applied the entry; this node will, unless it is cut off or gets a snapshot instead. */
+    /**
+     * Waits for this node to apply an entry that the leader has applied. That happens unless this node is partitioned
+     * or receives a snapshot instead.
+     */
     private static List<Reply> await(Replica.Expected expected, Deadline end) throws InterruptedException {
         try {
             return expected.replies().get(end.left().toMillis(), TimeUnit.MILLISECONDS);

@@ -13,40 +13,40 @@ import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one sender of an entry to one node came to. The three kinds must not be confused: whatever is not known to be
- * one of the others is {@link Unknown}.
+ * The result of sending an entry once to one node. The three kinds must not be confused: a result that is not certainly
+ * committed or refused is {@link Unknown}.
  */
 sealed interface Attempt {
 
-    /** Committed, and applied on the leader. */
+    /** The entry is committed, and applied on the leader. */
     record Committed() implements Attempt {}
 
-    /** Certainly not in any log. */
+    /** The entry is certainly not in any log. */
     record Refused(Reason reason, String message) implements Attempt {}
 
-    /** May be in a log, and may yet be applied. */
+    /** The entry may be in a log, and may still be applied. */
     record Unknown(@Nullable Throwable cause) implements Attempt {}
 
     /**
-     * Reads a node's answer.
+     * Classifies a node's reply.
      *
-     * @param reachedLog whether the entry may have been in that node's log when it answered
+     * @param reachedLog whether the entry may have been in that node's log when it replied
      */
     static Attempt of(RaftClientReply reply, boolean reachedLog) {
         return reply.isSuccess() ? new Committed() : of(reply.getException(), reachedLog);
     }
 
-    /** Reads a failure; Ratis answers with some and throws others. */
+    /** Classifies a failure. Ratis returns some failures in the reply and throws others. */
     static Attempt of(@Nullable Throwable failure, boolean reachedLog) {
         return switch (failure) {
-            // Thrown before the entry is appended, always.
+            // Always thrown before the entry is appended.
             case LeaderNotReadyException early -> new Refused(Reason.NOT_READY, message(early));
             case LeaderSteppingDownException early -> new Refused(Reason.NOT_READY, message(early));
             case ServerNotReadyException early -> new Refused(Reason.NOT_READY, message(early));
             case GroupMismatchException early -> new Refused(Reason.UNAVAILABLE, message(early));
-            // Our machine did not accept the entry; nothing of ours fails once an entry is in the log.
+            // Our state machine rejected the entry. It never fails a request once the entry is in the log.
             case StateMachineException early -> refused(early);
-            // Thrown before as well as after appending.
+            // Can be thrown before or after the entry is appended.
             case NotLeaderException either ->
                 reachedLog ? new Unknown(either) : new Refused(Reason.NO_LEADER, message(either));
             case ResourceUnavailableException either ->

@@ -30,13 +30,16 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** Joins Ratis to the {@link Replica}. Whatever cannot be applied, read or written stops the node (R9). */
+/**
+ * Adapts the {@link Replica} to the Ratis state machine interface. A failure to apply, read or write halts the node
+ * (R9).
+ */
 final class CoordinatorStateMachine extends BaseStateMachine {
 
-    /** Yes, to a query. */
+    /** The positive response to a query. */
     static final ByteString KNOWN = ByteString.copyFromUtf8("known");
 
-    /** Asks whether this node's disk has room for new work; no name of a node looks like it. */
+    /** The query for whether this node has disk space for new work. No node name has this form. */
     static final String ROOM = "?room";
 
     private final Replica replica;
@@ -44,7 +47,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     private final Halt halt;
     private final SnapshotFiles files = new SnapshotFiles();
     private final SnapshotWriter snapshots = new SnapshotWriter(files, this::pointToWrite);
-    /** The replica is driven by one thread at a time, but Ratis tells of lost leadership on any thread. */
+    /** Ensures that one thread at a time drives the replica, because Ratis reports lost leadership on any thread. */
     private final ReentrantLock driving = new ReentrantLock();
 
     private volatile SnapshotWriter.Point point =
@@ -61,17 +64,19 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         this.halt = halt;
     }
 
-    /** Who is to be told when the members change or the log closes itself. */
+    /** Sets the listener for membership changes and for the log closing itself. */
     void tell(MembershipCheck listener) {
         membershipCheck = listener;
     }
 
-    /** Sets what handles the requests of {@link RatisRelay}. */
+    /** Sets the handler for {@link RatisRelay} requests. */
     void relayTo(Function<ByteString, CompletableFuture<Message>> handler) {
         relayed = handler;
     }
 
-    /** From now on Ratis may close this machine, and a last snapshot is written on the spot. */
+    /**
+     * Marks the start of shutdown: Ratis may now close this machine, and the last snapshot is written synchronously.
+     */
     void stopping() {
         stopping = true;
         @Nullable MembershipCheck told = membershipCheck;
@@ -80,12 +85,12 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Writes a snapshot of the newest state; the caller then asks Ratis to ask for it. */
+    /** Writes a snapshot of the newest state. The caller then makes Ratis request a snapshot, which publishes it. */
     void writeSnapshot() throws IOException {
         snapshots.write();
     }
 
-    /** Not while an entry is half applied: whoever got its replies must find it in the snapshot. */
+    /** Waits until no entry is half applied, because the snapshot must contain every entry that has been replied to. */
     private SnapshotWriter.Point pointToWrite() {
         SnapshotWriter.Point reached;
         driving.lock();
@@ -174,7 +179,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Called before each flush of the log; the entries count as flushed only when this has ended well. */
+    /** Called before each flush of the log. The entries count as flushed only after this has succeeded. */
     @Override
     public CompletableFuture<Void> flush(long index) {
         try {
@@ -198,8 +203,9 @@ final class CoordinatorStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Empty: only the moment counts. {@link #ROOM}, or otherwise the name of a node, of which it tells whether it has made
-     * itself known; so a build that does not know the question says no.
+     * Responds to a query. An empty query is a linearizable read, for which only the time of the response matters.
+     * {@link #ROOM} checks for free disk space. Any other text is a node name, and checks whether that node has
+     * announced itself, so a version that does not know a query responds with no.
      */
     @Override
     public CompletableFuture<Message> query(Message request) {
@@ -233,15 +239,14 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         try {
             drive(() -> replica.leading(term));
         } catch (RuntimeException | Error e) {
-            // A leader that nobody has told of it would deliver nothing, and say nothing. One that is stopping shall
-            // not.
+            // A leader whose observers missed this would silently deliver nothing. That is fine only at shutdown.
             if (!stopping) {
                 halt.halt("leadership cannot be taken over", e);
             }
             throw e;
         }
         if (!info.isLeader() || info.getCurrentTerm() != term) {
-            // Deposed while being told; the other notification may have come first.
+            // Deposed during the notification, so the notification of lost leadership may have come first.
             drive(replica::notLeading);
         }
     }
@@ -291,7 +296,7 @@ final class CoordinatorStateMachine extends BaseStateMachine {
         haltUnlessStopping();
     }
 
-    /** Ratis closes itself after some failures, and after a pause too long to know what happened meanwhile. */
+    /** Ratis closes itself after some failures, and after a pause so long that its state may be out of date. */
     private void haltUnlessStopping() {
         if (stopping) {
             return;

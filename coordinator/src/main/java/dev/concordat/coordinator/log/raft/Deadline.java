@@ -2,7 +2,7 @@ package dev.concordat.coordinator.log.raft;
 
 import java.time.Duration;
 
-/** A moment of the monotonic clock. */
+/** A deadline on the monotonic clock. */
 record Deadline(long nanos) {
 
     static Deadline in(Duration duration) {
@@ -13,12 +13,12 @@ record Deadline(long nanos) {
         return nanos - System.nanoTime() <= 0;
     }
 
-    /** Time since it was over. */
+    /** Returns the time since the deadline passed. */
     Duration age() {
         return Duration.ofNanos(System.nanoTime() - nanos);
     }
 
-    /** Time left, at least a millisecond, so that whoever waits for it gives what is ready a chance. */
+    /** Returns the remaining time, but at least a millisecond, so that a wait can still pick up an available result. */
     Duration left() {
         return Duration.ofNanos(Math.max(1_000_000, nanos - System.nanoTime()));
     }

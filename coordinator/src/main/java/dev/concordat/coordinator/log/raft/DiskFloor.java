@@ -7,14 +7,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Judges the free space of the data directory. Below the floor new work is refused until an eighth more than the floor is
- * free, so that it does not flap; below twice the floor it pays to exchange entries for a snapshot. On one thread.
+ * Checks the free space of the data directory against a threshold. Below the threshold, new work is rejected until an
+ * eighth more than the threshold is free, which prevents flapping. Below twice the threshold, a snapshot is worthwhile,
+ * because it lets the log drop entries. Not thread-safe.
  */
 final class DiskFloor {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(DiskFloor.class);
 
-    /** Tells how many bytes this process may still write. */
+    /** Returns how many bytes this process may still write. */
     @FunctionalInterface
     interface Probe {
         long freeBytes() throws IOException;
@@ -35,9 +36,9 @@ final class DiskFloor {
     }
 
     /**
-     * Looks once.
+     * Checks the free space once.
      *
-     * @return whether space has just become short; a snapshot is then still worth its own size
+     * @return whether it has just fallen below twice the threshold, where a snapshot is still worth its own size
      */
     boolean look() throws IOException {
         long free = probe.freeBytes();

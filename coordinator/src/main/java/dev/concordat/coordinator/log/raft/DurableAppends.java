@@ -13,14 +13,18 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * Holds a follower's answer to its leader back until it is true: what it acknowledges is in its log, and flushed. Ratis
- * 3.3.0 acknowledges a repeated append at once while the first one is still being flushed, entries in the place of others
- * that were cut off before their flush, and entries of a term that a vote has ended meanwhile; the leader counts all of
- * them towards a majority. Thread-safe.
+ * Delays a follower's reply to the leader until the acknowledged entries are in its log and flushed. Thread-safe.
+ *
+ * <p>Ratis 3.3.0 wrongly acknowledges three cases, and the leader counts all of them towards a majority: a repeated
+ * append while the first one is still being flushed; entries that replace others which were truncated before their
+ * flush; and entries of a term that a vote has ended meanwhile.
  */
 final class DurableAppends {
 
-    /** By then the watchdog has ended a node whose writes take so long; a write that Ratis dropped never ends. */
+    /**
+     * The time after which a write is no longer waited for. The watchdog halts a node with such slow writes earlier,
+     * but a write that Ratis dropped never completes.
+     */
     private static final Duration LONGEST_WRITE = Duration.ofSeconds(15);
 
     private final Set<InFlight> inFlight = ConcurrentHashMap.newKeySet();
@@ -28,28 +32,30 @@ final class DurableAppends {
     private final Duration patience;
 
     /**
+     * Creates an instance with no appends in flight.
+     *
      * @param nanos a monotonic clock
-     * @param patience how long an answer is held back before the call fails
+     * @param patience how long a reply is delayed before the call fails
      */
     DurableAppends(LongSupplier nanos, Duration patience) {
         this.nanos = nanos;
         this.patience = patience;
     }
 
-    /** A follower as Ratis has it. */
+    /** The underlying Ratis follower. */
     interface Follower {
 
-        /** May answer before the entries are durable. */
+        /** Appends the entries. May reply before they are durable. */
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
 
-        /** Whether its log holds that entry, flushed, or one that was committed in its place. */
+        /** Whether the log contains this entry, flushed, or a committed entry at the same index. */
         boolean holds(TermIndex entry) throws IOException;
 
-        /** Its term; a vote for a higher one is given before this is higher, or after it was asked. */
+        /** Returns the current term. A vote for a higher term is either reflected in it or granted after this call. */
         long term() throws IOException;
     }
 
-    /** An append handed to the log; compared by identity. */
+    /** An append that was passed to the log. Compared by identity. */
     private static final class InFlight {
         final long first;
         final long since;
@@ -62,16 +68,16 @@ final class DurableAppends {
     }
 
     /**
-     * Appends.
+     * Appends the entries.
      *
-     * @return fails where the follower cannot stand by its own answer: the leader asks again
+     * @return a future that fails if the follower cannot guarantee its acknowledgement, so that the leader retries
      */
     CompletableFuture<AppendEntriesReplyProto> append(Follower follower, AppendEntriesRequestProto request)
             throws IOException {
         if (request.getEntriesCount() == 0) {
             return follower.append(request);
         }
-        // Known before Ratis begins, as from then on another append may meet its entries in the log.
+        // Register before Ratis starts, because from then on another append may find these entries in the log.
         InFlight own = new InFlight(request.getEntries(0).getIndex(), nanos.getAsLong());
         inFlight.add(own);
         CompletableFuture<AppendEntriesReplyProto> answer;
@@ -92,7 +98,7 @@ final class DurableAppends {
         append.end.complete(null);
     }
 
-    /** The appends that may still be writing what is acknowledged; those behind it are not waited for. */
+    /** Waits for the appends that may still be writing entries up to {@code last}, but not for later ones. */
     private CompletableFuture<Void> othersUpTo(long last) {
         long now = nanos.getAsLong();
         inFlight.stream()
@@ -111,9 +117,8 @@ final class DurableAppends {
             Follower follower, AppendEntriesRequestProto request, AppendEntriesReplyProto reply) {
         TermIndex last = TermIndex.valueOf(request.getEntries(request.getEntriesCount() - 1));
         try {
-            // Ratis looks at the term before it appends, and may give a vote for a higher one in between, to a
-            // candidate
-            // that does not have the entries: then they must not count. A vote from now on takes them into account.
+            // Ratis checks the term before it appends. In between, it may vote in a higher term for a candidate that
+            // lacks the entries, and then they must not count. Any later vote takes them into account.
             if (follower.term() == request.getLeaderTerm() && follower.holds(last)) {
                 return reply;
             }

@@ -11,7 +11,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Objects;
 
-/** Files that are, after a power cut, either as before or complete. */
+/** Writes files atomically and durably: after a power cut, a file is either unchanged or complete. */
 final class DurableFiles {
 
     private static final int BUFFER_BYTES = 256 * 1024;
@@ -24,7 +24,7 @@ final class DurableFiles {
 
     private DurableFiles() {}
 
-    /** Writes beside the file, forces, renames, and forces the directory, without which the rename may be lost. */
+    /** Writes a temporary file, syncs it, renames it, and syncs the directory, without which the rename may be lost. */
     static void write(Path file, Content content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
@@ -40,7 +40,7 @@ final class DurableFiles {
         force(Objects.requireNonNull(file.toAbsolutePath().getParent()));
     }
 
-    /** A disk that is full needs the space. */
+    /** Deletes the temporary file, because a full disk needs the space. */
     private static void discard(Path temporary, Exception cause) {
         try {
             Files.deleteIfExists(temporary);
@@ -49,7 +49,7 @@ final class DurableFiles {
         }
     }
 
-    /** Forces a file, or the names in a directory. */
+    /** Syncs a file, or the entries of a directory, to disk. */
     static void force(Path path) throws IOException {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
             channel.force(true);

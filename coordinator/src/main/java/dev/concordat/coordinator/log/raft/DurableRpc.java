@@ -23,12 +23,12 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.ProtoUtils;
 
 /**
- * The gRPC services of Ratis in front of {@link DurableAppends} and {@link JointAppends}, and of a leader that answers reads
- * only when it is ready. Ratis makes one by the name of this class.
+ * A Ratis RPC type that routes the gRPC services through {@link DurableAppends} and {@link JointAppends}, and rejects
+ * reads on a leader that is not ready. Ratis instantiates it by class name.
  */
 final class DurableRpc implements RpcType {
 
-    /** A leader asks again by itself, after less. */
+    /** Maximum delay of a follower's reply. The leader retries automatically before that. */
     private static final Duration HOLD_BACK = Duration.ofSeconds(5);
 
     @Override
@@ -63,7 +63,7 @@ final class DurableRpc implements RpcType {
         }
     }
 
-    /** The same server, as other nodes see it. */
+    /** Wraps the server in the proxy that handles requests from other nodes. */
     static RaftServer durable(RaftServer server, JointAppends joint) {
         DurableAppends appends = new DurableAppends(System::nanoTime, HOLD_BACK);
         return (RaftServer) Proxy.newProxyInstance(
@@ -92,7 +92,7 @@ final class DurableRpc implements RpcType {
                 ProtoUtils.toRaftGroupId(request.getServerRequest().getRaftGroupId())));
     }
 
-    /** That server in the group of the request. */
+    /** The server as a follower in the request's group. */
     private record GroupMember(RaftServer server, AppendEntriesRequestProto of) implements DurableAppends.Follower {
 
         @Override
@@ -111,7 +111,7 @@ final class DurableRpc implements RpcType {
         @Override
         public long term() throws IOException {
             RaftServer.Division division = division();
-            // Ratis gives votes, and takes on their terms, under the same lock.
+            // Ratis holds the same lock when it grants a vote and adopts its term.
             synchronized (division) {
                 return division.getInfo().getCurrentTerm();
             }

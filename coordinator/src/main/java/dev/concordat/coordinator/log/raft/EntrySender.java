@@ -24,8 +24,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends one entry once to whoever this node takes for the leader: in process if that is itself. Ratis' own client is not
- * used, because its retries hide which of the attempts may have reached a log.
+ * Sends an entry once to the node that this node considers the leader, in process if that is this node. The Ratis
+ * client is not used, because its retries hide which attempts may have reached a log.
  */
 final class EntrySender implements AutoCloseable {
 
@@ -46,12 +46,15 @@ final class EntrySender implements AutoCloseable {
         this.rpc = wire.client(client);
     }
 
-    /** A call number. A leader knows attempts that share it for twins, for a while, unless it has joined one with others. */
+    /**
+     * Returns a new call id. For a limited time, the leader treats attempts with the same id as duplicates, unless it
+     * has joined one of them with other entries.
+     */
     static long newCall() {
         return CallId.getAndIncrement();
     }
 
-    /** Makes one attempt, and waits for its end at most as long as given. */
+    /** Makes one attempt, and waits at most {@code timeout} for its result. */
     Attempt attempt(long call, Replica.Expected expected, byte[] entry, Duration timeout) throws InterruptedException {
         @Nullable RaftPeerId leader = division.getInfo().getLeaderId();
         if (leader == null) {
@@ -62,7 +65,7 @@ final class EntrySender implements AutoCloseable {
         return leader.equals(server.getId()) ? here(request, expected, timeout) : there(request, leader, timeout);
     }
 
-    /** Whoever has its replies, which come as soon as it is applied, need not wait for the answer of Ratis too. */
+    /** Appends in process. The replies arrive as soon as the entry is applied, so this need not wait for Ratis too. */
     private Attempt here(RaftClientRequest request, Replica.Expected expected, Duration timeout)
             throws InterruptedException {
         long sequence = expected.sequence();
@@ -78,7 +81,7 @@ final class EntrySender implements AutoCloseable {
         } catch (IOException e) {
             return Attempt.of(e, appends.reachedLog(sequence));
         } catch (TimeoutException e) {
-            // It may be appended yet.
+            // The entry may still be appended.
             return new Attempt.Unknown(e);
         }
     }
@@ -88,7 +91,7 @@ final class EntrySender implements AutoCloseable {
         if (peer == null) {
             return new Attempt.Unknown(null);
         }
-        // On a thread of its own, so that it can be left behind: it ends with its own timeout.
+        // Send on a separate thread, so that the wait can be abandoned. The call has its own timeout.
         FutureTask<Attempt> call = new FutureTask<>(() -> send(request, peer));
         Thread.ofVirtual().name("log-sender").start(call);
         try {
@@ -101,18 +104,18 @@ final class EntrySender implements AutoCloseable {
     private Attempt send(RaftClientRequest request, RaftPeer leader) {
         try {
             rpc.addRaftPeers(List.of(leader));
-            // Blocking, and thus a stream of its own: on a shared one the answer to one call fails all others.
+            // A blocking call gets its own stream. On a shared stream, the reply to one call fails all others.
             return Attempt.of(rpc.sendRequest(request), true);
         } catch (RaftException e) {
             return Attempt.of(e, true);
         } catch (IOException e) {
-            // A new connection next time, instead of gRPC's own growing pauses.
+            // Reconnect on the next call, which avoids gRPC's growing back-off.
             rpc.handleException(leader.getId(), e, true);
             return new Attempt.Unknown(e);
         }
     }
 
-    /** A request to this node itself that appends nothing. */
+    /** Creates a read request addressed to this node. It appends nothing. */
     RaftClientRequest read(Duration timeout) {
         return request(server.getId(), newCall(), Message.EMPTY, RaftClientRequest.readRequestType(), timeout);
     }
@@ -130,7 +133,7 @@ final class EntrySender implements AutoCloseable {
                 .build();
     }
 
-    /** Waits for the answer to {@link #read}, and no longer than the same node leads. */
+    /** Waits for the reply to {@link #read}, but only as long as the leader stays the same. */
     RaftClientReply awaitRead(CompletableFuture<RaftClientReply> reply, @Nullable RaftPeerId leader, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {
         return leaderWait.await(reply, leader, timeout);
@@ -141,15 +144,15 @@ final class EntrySender implements AutoCloseable {
         return division.getInfo().getLeaderId();
     }
 
-    /** Whether this node must not be asked for a read now: see {@link #leadsUnready(RaftServer.Division)}. */
+    /** Whether this node must not serve a read now; see {@link #leadsUnready(RaftServer.Division)}. */
     boolean leadsUnready() {
         return leadsUnready(division);
     }
 
     /**
-     * Whether it leads and has not applied an entry of its own term. Ratis lets a read wait for that entry, and asks nobody
-     * whether the node still leads then (ADR 16). One that begins to lead after it was asked for the read is no danger: it
-     * has whatever was committed before.
+     * Whether the node is the leader and has not applied an entry of its own term. Ratis makes a read wait for that
+     * entry, and then does not confirm that the node is still the leader (ADR 16). A node that becomes the leader after
+     * the read began is safe, because it has everything that was committed before.
      */
     static boolean leadsUnready(RaftServer.Division division) {
         return division.getInfo().isLeader() && !division.getInfo().isLeaderReady();

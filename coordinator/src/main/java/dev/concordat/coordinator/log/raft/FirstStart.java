@@ -7,9 +7,11 @@ import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 
 /**
- * Refuses a node without a past whose name the others know: its whole directory was lost, and with it its votes and what
- * it acknowledged (S19). Only what another node says counts. At the first start of a cluster all are silent,
- * so silence is no reason to refuse; a wiped node among silent ones is not found.
+ * Rejects the start of a node that has an empty data directory but is known to other nodes. Such a node has lost its
+ * directory, and with it its votes and acknowledged entries (S19).
+ *
+ * <p>Only a response from another node counts. No node responds at the first start of a cluster, so a missing response
+ * does not prevent the start, and a wiped node goes undetected if no other node responds.
  */
 final class FirstStart {
 
@@ -17,7 +19,11 @@ final class FirstStart {
 
     private FirstStart() {}
 
-    /** @throws LogStartException if another node knows this one, with what to do */
+    /**
+     * Queries the other members about this node.
+     *
+     * @throws LogStartException with the remedy, if another node knows this one
+     */
     static void refuseIfKnown(RaftOptions options, Wire wire) {
         RaftGroup group = RaftSettings.group(options);
         List<RaftPeer> others = group.getPeers().stream()

@@ -7,7 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** For recordings of the flight recorder; see docs/operations.md. Ratis tells of the beginning of a flush only. */
+/** A Java Flight Recorder event for the start of a log flush; see docs/operations.md. Ratis does not report its end. */
 @Name("dev.concordat.Flush")
 @Label("Flush")
 @Category("Concordat")

@@ -7,12 +7,12 @@ import java.util.function.LongSupplier;
 import org.apache.ratis.protocol.RaftPeerId;
 
 /**
- * Which followers have lately passed on what they were asked. Somebody waits there until that node has applied it, and
- * often until the transaction is completed, which the leader does by itself. Thread-safe.
+ * Tracks which followers have recently forwarded requests. A caller on such a follower waits until that node has
+ * applied the entry, and often until the transaction has completed, which the leader drives. Thread-safe.
  */
 final class Forwarders {
 
-    /** As long as callers wait for a completion, if nothing else is set. */
+    /** The default time for which callers wait for a completion. */
     static final Duration LATELY = Duration.ofSeconds(5);
 
     private final LongSupplier nanoTime;
@@ -24,7 +24,12 @@ final class Forwarders {
         this.lastWork = nanoTime.getAsLong() - LATELY.toNanos() - 1;
     }
 
-    /** @param isWork whether it was of a transaction; leases are renewed all the time, at whichever node */
+    /**
+     * Records a request forwarded by the node.
+     *
+     * @param isWork whether it concerned a transaction. Lease renewals do not count, because they arrive constantly at
+     *     any node
+     */
     void passedOn(RaftPeerId node, boolean isWork) {
         long now = nanoTime.getAsLong();
         last.put(node, now);
@@ -38,7 +43,7 @@ final class Forwarders {
         return at != null && isLately(at);
     }
 
-    /** Whether anybody has passed on work. */
+    /** Whether any node has recently forwarded a request about a transaction. */
     boolean hasWork() {
         return isLately(lastWork);
     }

@@ -6,10 +6,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Judges the room for what lives long in the heap: transactions, above all. Below a quarter of it new work is refused until an
- * eighth more than that is free. What seems to be in use may be garbage, which the JVM collects only when there is no room
- * left; so a collection is asked for a little earlier, and tells: at the floor not more often than every ten seconds, nor for
- * more than a fiftieth of the time, and in any case before half of the floor is used. On one thread.
+ * Checks the free space in the long-lived part of the heap, which mainly holds transactions. Below a threshold of a
+ * quarter of it, new work is rejected until an eighth more than the threshold is free. Not thread-safe.
+ *
+ * <p>Used memory may be garbage, which the JVM collects only when it runs out of space. This class therefore requests a
+ * collection a little earlier and measures afterwards. At the threshold, collections are at least ten seconds apart and
+ * take at most a fiftieth of the time. One always runs before free space falls below half the threshold.
  */
 final class HeapFloor {
 
@@ -17,18 +19,18 @@ final class HeapFloor {
     private static final long SHORTEST_PAUSE = Duration.ofSeconds(10).toNanos();
     private static final int PAUSES = 50;
 
-    /** Looks at the heap of this process. */
+    /** Measures the heap of this process. */
     interface Probe {
 
-        /** Room for what lives long, all of it. */
+        /** Returns the total space for long-lived objects. */
         long maxBytes();
 
-        /** Garbage that has not been collected counts as used. */
+        /** Returns the free space. Uncollected garbage counts as used. */
         long freeBytes();
 
         void collect();
 
-        /** Now, by a monotonic clock. */
+        /** Returns the current time of a monotonic clock. */
         long nanos();
     }
 

@@ -17,8 +17,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader does with an entry before it is appended: its clock goes into it (R4), and what must not get into the
- * log is refused. Thread-safe.
+ * Processes an entry on the leader before it is appended: adds the leader's timestamp (R4), and rejects entries that
+ * must not get into the log. Thread-safe.
  */
 final class Intake {
 
@@ -36,7 +36,7 @@ final class Intake {
         this.appends = appends;
     }
 
-    /** The entry to append, or one that carries the reason why not. */
+    /** Returns the context of the entry to append, or a context that carries the reason for rejecting it. */
     TransactionContext take(RaftClientRequest request, StateMachine machine) {
         byte[] stamp = EntryCodec.timeStamp(new LogTime(clock.millis()));
         ByteString stamped = request.getMessage().getContent().concat(ByteString.copyFrom(stamp));
@@ -61,7 +61,7 @@ final class Intake {
                     ? refused(context.build(), new NoSpaceException(shortage))
                     : context.setStateMachineContext(entry).build();
         } catch (UnreadableLogException e) {
-            // Once in the log, it would stop every node that does not know it.
+            // Once in the log, the entry would halt every node that cannot read it.
             return refused(context.build(), e);
         }
     }
@@ -76,12 +76,12 @@ final class Intake {
         return NewWork.isIn(command) || command instanceof Command.DecideAbort;
     }
 
-    /** Whether it would take new work. */
+    /** Whether this node has disk space for new work. */
     boolean hasRoom() {
         return !vitals.diskIsLow();
     }
 
-    /** From now on the entry may be in this node's log. */
+    /** Records that the entry may be in this node's log from now on. */
     void appending(TransactionContext transaction) {
         if (transaction.getStateMachineContext() instanceof LogEntry entry) {
             entry.parts().forEach(appends::appending);

@@ -27,18 +27,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader is to append, from itself and from others. While enough entries are on their way, those that come wait, and
- * share the next one: an entry costs a cluster more than what is in it, and each node sends its own. Thread-safe.
+ * Batches the entries that the leader appends, both its own and those of other nodes. While the maximum number of
+ * entries is in flight, new ones wait and are joined into the next entry. Each node sends its own entries, and an
+ * entry's overhead costs the cluster more than its content. Thread-safe.
  */
 final class JointAppends {
 
-    /** Entries on their way at once: as many as one node sends, so that a leader which is asked alone makes nobody wait. */
+    /**
+     * Maximum number of entries in flight. It equals the limit of one node, so that nothing waits here when only the
+     * leader receives requests.
+     */
     static final int MAX_UNDER_WAY = 2;
 
-    /** The same while other nodes send theirs too, which are all the smaller for it. */
+    /** The maximum while other nodes also send entries, which makes each of them smaller. */
     static final int MAX_AMONG_OTHERS = 1;
 
-    /** Beyond it nobody waits here: Ratis has bounds of its own, and refuses. */
+    /** Maximum queue length. Further requests go directly to Ratis, which has its own limits and rejects the excess. */
     static final int MAX_WAITING = 512;
 
     private final IntSupplier level;
@@ -50,10 +54,13 @@ final class JointAppends {
     private final AtomicInteger underWay = new AtomicInteger();
 
     /**
-     * @param level in force
-     * @param othersAppend whether other nodes have lately sent entries
-     * @param patience after which an entry without an answer holds up nobody any more; whether it is in the log is not known
-     * @param executor for what follows an answer, which comes from the thread that applies entries
+     * Creates an instance with an empty queue.
+     *
+     * @param level the active feature level
+     * @param othersAppend whether other nodes have recently sent entries
+     * @param patience the timeout after which an entry without a reply no longer blocks others. Whether it is in the
+     *     log is then unknown
+     * @param executor handles the replies, which arrive on the thread that applies entries
      */
     JointAppends(IntSupplier level, BooleanSupplier othersAppend, Duration patience, Executor executor) {
         this.patience = patience;
@@ -69,7 +76,9 @@ final class JointAppends {
         }
     }
 
-    /** Passes the request on to the server, alone or with others; whatever the answer is, it is that of this request. */
+    /**
+     * Submits the request to the server, alone or joined with others. The reply is always addressed to this request.
+     */
     CompletableFuture<RaftClientReply> append(RaftClientAsynchronousProtocol server, RaftClientRequest request)
             throws IOException {
         if (!request.is(TypeCase.WRITE)) {
@@ -101,7 +110,7 @@ final class JointAppends {
         return before < most;
     }
 
-    /** As many as one entry may hold. */
+    /** Takes as many waiting requests as fit into one entry. */
     private synchronized List<Waiting> next() {
         List<Waiting> group = new ArrayList<>();
         long bytes = 0;
@@ -165,7 +174,7 @@ final class JointAppends {
             @Nullable RaftClientReply reply,
             @Nullable Throwable failure) {
         if (group.size() > 1 && reply != null && reply.getException() instanceof StateMachineException) {
-            // Our machine refused the entry for what one of them brought, and none of it is in the log.
+            // Our state machine rejected the joint entry because of one part, so no part is in the log.
             for (Waiting each : group) {
                 var unused = submitted(server, each::request).whenComplete((own, broken) -> end(each, own, broken));
             }

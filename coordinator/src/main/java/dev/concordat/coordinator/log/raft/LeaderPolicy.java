@@ -7,9 +7,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides from periodic samples which followers a leader reconnects, and whether it steps down. Only a complete standstill
- * counts, so slow progress and an idle log trigger nothing. It counts samples and reads no clock, so neither does a pause of
- * this process. Not thread-safe.
+ * Decides from periodic samples which followers a leader reconnects, and whether it steps down. Only a complete stall
+ * counts, so slow progress and an idle log trigger nothing. It counts samples instead of reading a clock, so a pause of
+ * this process triggers nothing either. Not thread-safe.
  */
 final class LeaderPolicy {
 
@@ -25,20 +25,20 @@ final class LeaderPolicy {
     /**
      * The leader's view of one follower.
      *
-     * @param acknowledged last entry that the follower is known to hold
-     * @param responds whether it has responded to anything recently
+     * @param acknowledged the last entry that the follower is known to hold
+     * @param responds whether it has responded to any request recently
      */
     record Follower(String node, long acknowledged, boolean responds, boolean receivesSnapshot) {}
 
     /** The leader's log and followers at one moment. */
     record Sample(long term, long last, long committed, List<Follower> followers) {}
 
-    /** What to do after a sample. */
+    /** The actions to take after a sample. */
     record Decision(List<Follower> reconnect, boolean commitIsStalled, boolean stepDown) {}
 
     /**
-     * The samples since a follower last acknowledged something new, or was reconnected. The two kinds are counted apart, so
-     * that a follower that comes back gets the full time for its first acknowledgement.
+     * The samples since a follower last acknowledged a new entry, or was reconnected. The two kinds are counted
+     * separately, so that a follower that comes back gets the full time for its first acknowledgement.
      *
      * @param silent consecutive samples without a response
      * @param lagging samples in which it responded and lacked entries

@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks by a linearizable read that this node can serve requests. The read appends nothing, and succeeds only if the leader
- * is reachable, has committed an entry of its term and has a majority, and this node has applied what is committed. It does
- * not go through {@link Reading}, where the reads of clients would wait for it.
+ * Checks with a linearizable read that this node can serve requests. The read appends nothing. It succeeds only if the
+ * leader is reachable, has committed an entry of its term and has a majority, and this node has applied all committed
+ * entries. It bypasses {@link Reading}, where client reads would have to wait for it.
  */
 final class LeaderProbe {
 

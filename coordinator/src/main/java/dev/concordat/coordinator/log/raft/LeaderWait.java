@@ -10,8 +10,8 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for an answer that hangs on the present leader, and no longer than it leads: a leader that was paused or cut off
- * breaks no connection, it only says nothing, while the others have long elected another one.
+ * Waits for a reply that depends on the current leader, and gives up when the leader changes. A paused or partitioned
+ * leader does not close its connections. It just stays silent while the others elect a new leader.
  */
 final class LeaderWait {
 
@@ -19,15 +19,19 @@ final class LeaderWait {
 
     private final Supplier<@Nullable RaftPeerId> leader;
 
-    /** @param leader whom this node takes for the leader, at any moment */
+    /**
+     * Creates an instance that follows this node's view of the leader.
+     *
+     * @param leader supplies the node that this node currently considers the leader
+     */
     LeaderWait(Supplier<@Nullable RaftPeerId> leader) {
         this.leader = leader;
     }
 
     /**
-     * Waits at most as long as given.
+     * Waits at most {@code timeout} for the reply.
      *
-     * @throws TimeoutException there is no answer yet, and none needs to be waited for
+     * @throws TimeoutException if the timeout expires or the leader changes first
      */
     <T> T await(Future<T> answer, @Nullable RaftPeerId asked, Duration timeout)
             throws InterruptedException, ExecutionException, TimeoutException {

@@ -15,8 +15,8 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.SupportedCipherSuiteFilter;
 
 /**
- * Mutual TLS with the certificates of the moment. Ratis takes one context for its whole life, and sessions of a context can
- * be resumed without a look at the certificate; so each change makes a new one behind this.
+ * A mutual TLS context that always uses the current certificates. Ratis keeps one context for its lifetime, and a
+ * context's sessions can be resumed without a certificate check, so each change creates a new delegate.
  */
 final class LiveSslContext extends SslContext {
 
@@ -40,12 +40,12 @@ final class LiveSslContext extends SslContext {
         this.made = make(source.get(), calls);
     }
 
-    /** For connections that this node opens. */
+    /** Creates a context for outgoing connections. */
     static LiveSslContext calling(Supplier<SSLContext> source) {
         return new LiveSslContext(source, true);
     }
 
-    /** For connections that others open; they must show a certificate. */
+    /** Creates a context for incoming connections, which must present a client certificate. */
     static LiveSslContext answering(Supplier<SSLContext> source) {
         return new LiveSslContext(source, false);
     }
@@ -85,7 +85,7 @@ final class LiveSslContext extends SslContext {
     }
 
     @Override
-    @SuppressWarnings("deprecation") // There is no other way to be a context of Netty.
+    @SuppressWarnings("deprecation") // Netty requires every context to implement this method.
     public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
         return current().applicationProtocolNegotiator();
     }

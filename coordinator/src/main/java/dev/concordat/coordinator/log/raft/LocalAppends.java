@@ -5,14 +5,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Which of this node's appends have reached this node's own log while it led. Ratis reports "not leader" both for calls
- * that it turned away and for entries that were in its log when it lost leadership; only this tells the two apart.
+ * Tracks which of this node's appends reached its own log while it was the leader. Ratis reports "not leader" both for
+ * rejected calls and for entries that were in its log when it lost leadership. Only this class distinguishes the two.
  */
 final class LocalAppends {
 
     private final String node;
     private final long incarnation;
-    /** Whether they may be in the log, by number; those that nobody waits for any more are not there. */
+    /** Whether each append may be in the log, by sequence number. Contains only appends with a waiting caller. */
     private final Map<Long, Boolean> inLog = new ConcurrentHashMap<>();
 
     LocalAppends(String node, long incarnation) {

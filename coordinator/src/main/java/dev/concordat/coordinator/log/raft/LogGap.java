@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Entries that neither the newest snapshot nor the log holds. Ratis starts with such a gap, may even lead, and applies
- * nothing ever again.
+ * Detects entries that are in neither the newest snapshot nor the log. Ratis starts with such a gap and may even become
+ * the leader, but never applies an entry again.
  */
 final class LogGap {
 
@@ -20,9 +20,9 @@ final class LogGap {
     private LogGap() {}
 
     /**
-     * Refuses a log that begins after the snapshot ends.
+     * Rejects a log that has a gap between the snapshot and its first entry.
      *
-     * @param covered last entry in the snapshot, -1 without one
+     * @param covered the last entry in the snapshot, or -1 if there is no snapshot
      */
     static void refuse(Path directory, long covered) throws IOException {
         OptionalLong first = firstEntry(directory);

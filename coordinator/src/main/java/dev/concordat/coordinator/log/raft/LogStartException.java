@@ -2,7 +2,7 @@ package dev.concordat.coordinator.log.raft;
 
 import org.jspecify.annotations.Nullable;
 
-/** The log cannot be opened; the message says why and what a person can do. */
+/** The log cannot be opened. The message gives the reason and the remedy. */
 public final class LogStartException extends RuntimeException {
 
     LogStartException(String message) {

@@ -21,22 +21,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pursues a {@link MembershipGoal} step by step, each step asked of the leader of that moment. The leader refuses a step that was
- * made for other members than those that stand, so that steps of several nodes cannot mix.
+ * Executes a {@link MembershipGoal} step by step, sending each step to the current leader. The leader rejects a step
+ * that was computed for a different membership, so that changes from several nodes cannot interleave.
  */
 final class Membership implements ClusterMembership {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Membership.class);
     private static final Duration BOUND = Duration.ofSeconds(25);
     private static final Duration PAUSE = Duration.ofMillis(50);
-    /** No longer than appends are patient, since the leader takes none meanwhile. */
+    /**
+     * Timeout of a leadership transfer. The leader accepts no appends meanwhile, so it must not exceed their retry
+     * time.
+     */
     private static final Duration HAND_OVER = Duration.ofSeconds(1);
 
     private final RaftServer.Division division;
     private final Wire wire;
     private final RaftOptions.Member self;
 
-    /** @param self where this node listens; as long as it is alone, the log may have an address from before */
+    /**
+     * Creates the membership operations of this node.
+     *
+     * @param self this node's current address. In a single-node cluster, the log may contain an older one
+     */
     Membership(RaftServer.Division division, Wire wire, RaftOptions.Member self) {
         this.division = division;
         this.wire = wire;
@@ -64,19 +71,22 @@ final class Membership implements ClusterMembership {
     }
 
     /**
-     * Has the voter lead that was heard of last, if this node leads; tries once, for as long as a hand-over may take. For
-     * a node that stops: the others need not find out by an election.
+     * Transfers leadership to the voter that responded most recently, if this node is the leader. Makes one attempt,
+     * limited by the transfer timeout. Used at shutdown, so that the other nodes need no election.
      */
     void leadElsewhere(LogStatus status) {
         handOver(status, (admin, follower) -> true);
     }
 
-    /** The same with the first one whose disk has room, if there is one: a cluster is not short of disk because its leader is. */
+    /**
+     * Transfers leadership to the first voter with enough disk space, if there is one. A leader's full disk should not
+     * stop the whole cluster.
+     */
     void leadWhereThereIsRoom(LogStatus status) {
         handOver(status, Administration::hasRoom);
     }
 
-    /** Judges who may lead. */
+    /** Decides whether a follower may become the leader. */
     @FunctionalInterface
     private interface Fitness {
         boolean isFit(Administration admin, RaftPeer follower) throws IOException;
@@ -109,13 +119,13 @@ final class Membership implements ClusterMembership {
 
     private static void nothing() {}
 
-    /** Fixes the goal at the first sight of the group. */
+    /** Derives the goal from the first view of the group. */
     @FunctionalInterface
     private interface Aim {
         MembershipGoal at(MembershipView group);
     }
 
-    /** One call on its way. */
+    /** One membership call in progress. */
     private final class Pursuit {
 
         private final Aim aim;
@@ -125,12 +135,12 @@ final class Membership implements ClusterMembership {
         private final Deadline start = Deadline.in(Duration.ZERO);
         private @Nullable MembershipGoal goal;
         private boolean changed;
-        /** A step of this call may be under way, though no answer came. */
+        /** Whether a step of this call got no reply and may still take effect. */
         private boolean open;
 
         private String last = "no leader was found, and nothing was changed by this call";
 
-        /** Both are run before each step, according to whether the node is a member yet. */
+        /** One of the two callbacks runs before each step, depending on whether the node is already a member. */
         private Pursuit(Aim aim, Runnable beforeAdding, Runnable beforeChanging) {
             this.aim = aim;
             this.beforeAdding = beforeAdding;
@@ -170,7 +180,7 @@ final class Membership implements ClusterMembership {
                 last = "the membership changed concurrently";
                 return open || changed ? null : new MembershipChange.Refused(last);
             } catch (IOException unclear) {
-                // The leader is gone, or stepped down with the step in its log: the next leader shows what stands.
+                // The leader is gone, or stepped down with the step in its log. The next leader shows the result.
                 last = "the leader " + leader.getId() + " did not respond, so the result of the last step is unknown";
                 open = true;
                 return null;
@@ -225,7 +235,9 @@ final class Membership implements ClusterMembership {
             }
         }
 
-        /** The leader accepts a change to what stands only if that is committed. */
+        /**
+         * Confirms that the current membership is committed by setting it again, which the leader accepts only then.
+         */
         private @Nullable MembershipChange confirmed(Administration admin, RaftPeer leader, MembershipView group)
                 throws IOException {
             try {

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether this node belongs to its cluster. Ratis closes a node that was removed as it does after a failure, and without
- * a word; so the leader is asked, and only a node that really is no member any more stays up to say so.
+ * Determines whether this node is still a member of its cluster. Ratis closes a removed node in the same way as a
+ * failed one, without a reason. This class therefore queries the leader, and only a node that really was removed stays
+ * up to report that.
  */
 final class MembershipCheck {
 
@@ -44,14 +45,14 @@ final class MembershipCheck {
         this.halt = halt;
     }
 
-    /** The node has started. */
+    /** Called once the node has started. */
     void started(RaftServer.Division started) throws IOException {
         division = started;
         wasMember = identity.wasMember();
         if (isIn(started)) {
             noteMember(started);
         } else if (wasMember) {
-            // The entry that removed it may never have been committed.
+            // The entry that removed this node may never have been committed.
             Thread.ofVirtual().name("membershipCheck").start(this::askUntilTold);
         }
     }
@@ -60,22 +61,22 @@ final class MembershipCheck {
         return removed;
     }
 
-    /** Whether it is decided here, and nowhere else, what becomes of a log that closed itself. */
+    /** Whether this class alone is responsible for handling a log that has closed itself. */
     boolean decides() {
         return removed || judging.get();
     }
 
-    /** Whether no leader ever told it that it is a member. */
+    /** Whether this node has never learned from a leader that it is a member. */
     boolean isJoining() {
         return !wasMember;
     }
 
-    /** From now on nothing is asked or halted. */
+    /** Marks the start of shutdown, after which nothing is queried or halted. */
     void stopping() {
         stopping = true;
     }
 
-    /** An entry that changes the members was applied. */
+    /** Called after a membership change was applied. */
     void membersChanged() throws IOException {
         RaftServer.@Nullable Division known = division;
         if (known == null) {
@@ -90,12 +91,12 @@ final class MembershipCheck {
 
     private void noteMember(RaftServer.Division known) throws IOException {
         if (known.getRaftConf().getCurrentPeers().isEmpty()) {
-            // What it starts with before any leader told it of its group.
+            // This is the initial configuration, before any leader has sent the group.
             return;
         }
         identity.member();
         wasMember = true;
-        // On another thread: this one may be waited for by whoever holds the lock that is needed.
+        // Use another thread: the holder of the required lock may be waiting for this one.
         Thread.ofVirtual().name("standby").start(() -> StandbyRole.assume(known));
     }
 
@@ -108,7 +109,7 @@ final class MembershipCheck {
         }
     }
 
-    /** Ratis closed the log though nobody here asked for it. */
+    /** Called when Ratis has closed the log without being requested to. */
     void closedByItself() {
         if (judging.compareAndSet(false, true)) {
             Thread.ofVirtual().name("membershipCheck").start(this::judge);
@@ -175,7 +176,7 @@ final class MembershipCheck {
         }
     }
 
-    /** Whether the node is among the members to come, if they are changing. */
+    /** Whether the node is a member. During a membership change, the new configuration counts. */
     private static boolean isIn(RaftServer.Division known) {
         return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
                 .flatMap(role -> known.getRaftConf().getCurrentPeers(role).stream())

@@ -5,28 +5,29 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * What the members shall be. Pure: from what stands follows the next step, so that a change that was cut off goes on
- * wherever it is asked for again (ADR 12).
+ * The target of a membership change. It is pure: the next step follows from the current membership, so an interrupted
+ * change resumes when it is requested again on any node (ADR 12).
  */
 sealed interface MembershipGoal {
 
     /**
-     * The next step, given what stands.
+     * Returns the next step, given the current membership.
      *
-     * @param watched for how long the group has been looked at: only who answered the leader meanwhile is alive
+     * @param watched how long the group has been observed. Only nodes that responded to the leader in that time count
+     *     as alive
      */
     MembershipStep next(MembershipView group, Duration watched);
 
-    /** How long a node may take to answer before it counts as dead; an election fits in. */
+    /** How long a node may take to respond before it counts as dead. Long enough for an election. */
     Duration PATIENCE = Duration.ofSeconds(2);
 
-    /** The node that it is about. */
+    /** Returns the node that the change concerns. */
     String node();
 
     /**
-     * The node is a member with or without a vote.
+     * The node is to be a voter or a standby.
      *
-     * @param caughtUpAt entry that a standby must have before it gets a vote
+     * @param caughtUpAt the entry that a standby must have before it is promoted
      */
     record Seated(RaftOptions.Member member, boolean votes, long caughtUpAt) implements MembershipGoal {
 
@@ -39,7 +40,7 @@ sealed interface MembershipGoal {
         public MembershipStep next(MembershipView group, Duration watched) {
             RaftOptions.Member known = group.member(node());
             if (known == null) {
-                // Without a vote first: a node that is far behind must not count in any majority.
+                // Add it as a standby first: a node that is far behind must not count in any majority.
                 return new MembershipStep.Set(group.voters(), MembershipView.with(group.standbys(), member));
             }
             if (!known.equals(member)) {
@@ -69,7 +70,7 @@ sealed interface MembershipGoal {
         }
     }
 
-    /** The node is no member. */
+    /** The node is to be removed. */
     record Gone(String node) implements MembershipGoal {
 
         @Override
@@ -87,7 +88,7 @@ sealed interface MembershipGoal {
         }
     }
 
-    /** The node leads. */
+    /** The node is to be the leader. */
     record Leading(String node) implements MembershipGoal {
 
         @Override
@@ -111,7 +112,10 @@ sealed interface MembershipGoal {
         }
     }
 
-    /** {@link MembershipStep.Arrived} if the cluster can do without the voter as things are, otherwise what is to be done. */
+    /**
+     * Returns {@link MembershipStep.Arrived} if the cluster can currently do without the voter, otherwise the next
+     * step.
+     */
     private static MembershipStep withoutVoteOf(String node, MembershipView group, Duration watched) {
         List<RaftOptions.Member> left = group.votersWithout(node);
         if (left.isEmpty()) {

@@ -2,13 +2,13 @@ package dev.concordat.coordinator.log.raft;
 
 import java.util.List;
 
-/** The next thing to do towards a {@link MembershipGoal}. */
+/** The next step towards a {@link MembershipGoal}. */
 sealed interface MembershipStep {
 
-    /** Nothing: it stands. */
+    /** The goal is reached. */
     record Arrived() implements MembershipStep {}
 
-    /** Set the members; differs from what stands by one node. */
+    /** Set the members, which differ from the current ones by one node. */
     record Set(List<RaftOptions.Member> voters, List<RaftOptions.Member> standbys) implements MembershipStep {
         public Set {
             voters = List.copyOf(voters);
@@ -16,16 +16,16 @@ sealed interface MembershipStep {
         }
     }
 
-    /** Let another node lead. */
+    /** Transfer leadership to another node. */
     record HandOver(String to) implements MembershipStep {}
 
-    /** Look again in a moment; the reason is for whoever has no patience left. */
+    /** Check again shortly. The reason is reported if the call times out. */
     record Wait(String reason) implements MembershipStep {}
 
-    /** It cannot be done now, and waiting here would not help. */
+    /** The change is not possible now, and waiting would not help. */
     record GiveUp(String reason) implements MembershipStep {}
 
-    /** It must not be done. */
+    /** The change is not allowed. */
     record Refuse(String reason) implements MembershipStep {}
 
     /** There is no such member. */

@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members as the leader sees them at one moment.
+ * The leader's current view of the membership.
  *
- * @param ledFor how long it has led; of silence before that it knows nothing
- * @param settled false while the members are changing
- * @param commit last entry known to be held by a majority
- * @param peers what it knows of the others
- * @param newcomers that are being brought up to date, and are no members yet
+ * @param ledFor how long it has been the leader. It knows nothing about missed responses before that
+ * @param settled false while the membership is changing
+ * @param commit the last entry known to be stored by a majority
+ * @param peers the leader's data about the other nodes
+ * @param newcomers nodes that are catching up and are not members yet
  */
 record MembershipView(
         String leader,
@@ -36,8 +36,8 @@ record MembershipView(
     /**
      * A member other than the leader.
      *
-     * @param silence since it last answered the leader
-     * @param commit last entry that it knows to be held by a majority, -1 while unknown
+     * @param silence the time since it last responded to the leader
+     * @param commit the last entry that it knows to be stored by a majority, or -1 if unknown
      */
     record Peer(Duration silence, long commit) {}
 
@@ -54,7 +54,7 @@ record MembershipView(
         return voter == null ? standby(node) : voter;
     }
 
-    /** What a change of the members that is under way waits for, as far as the leader tells. */
+    /** Describes what a membership change in progress is waiting for, as far as the leader reports it. */
     String waitsFor() {
         return newcomers.isEmpty()
                 ? ""
@@ -64,7 +64,7 @@ record MembershipView(
                                 .collect(Collectors.joining(", "));
     }
 
-    /** Whether the node answered the leader of now within the time given; what an earlier leader heard does not count. */
+    /** Whether the node responded to the current leader within the given time. Earlier leaders do not count. */
     boolean answeredWithin(String node, Duration time) {
         @Nullable Peer peer = peers.get(node);
         Duration counts = time.compareTo(ledFor) < 0 ? time : ledFor;
@@ -84,7 +84,9 @@ record MembershipView(
         return without(standbys, node);
     }
 
-    /** The same with that member where it really is. A cluster of one may have moved since its log was written. */
+    /**
+     * Returns a copy with the member's actual address. A single-node cluster may have moved since its log was written.
+     */
     MembershipView withAddressOf(RaftOptions.Member moved) {
         return new MembershipView(
                 leader, ledFor, moved(voters, moved), moved(standbys, moved), settled, commit, peers, newcomers);

@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.jspecify.annotations.Nullable;
 
-/** The leader refuses new work because its disk or its memory is nearly full. */
+/** The leader rejects new work because it is low on disk space or memory. */
 final class NoSpaceException extends IOException {
 
     private static final long serialVersionUID = 1L;
@@ -13,7 +13,7 @@ final class NoSpaceException extends IOException {
         super(explanation);
     }
 
-    /** The explanation, if that is what the leader said; Ratis carries nothing but text between nodes. */
+    /** Returns the explanation if the leader's error was this exception, else null. Ratis transfers only its text. */
     static @Nullable String explanation(StateMachineException said) {
         String text = String.valueOf(said.getMessage());
         int end = text.indexOf(": ");

@@ -12,9 +12,9 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 /**
- * The file {@code node.id} of a data directory: which node of which cluster it belongs to, and whether that node has ever
- * taken part. A node whose log was wiped, swapped or copied has forgotten its votes and must not vote under the old name
- * (S19).
+ * Manages the file {@code node.id}, which records the node and cluster that a data directory belongs to, and whether
+ * that node has ever participated. A node whose log was wiped, swapped or copied has lost its votes and must not vote
+ * under its old name (S19).
  */
 final class NodeIdentity {
 
@@ -33,9 +33,9 @@ final class NodeIdentity {
     }
 
     /**
-     * Refuses a directory that is not this node's own, or that has lost its log; writes the file into a new one.
+     * Rejects a directory that belongs to another node or has lost its log. Writes the file if the directory is new.
      *
-     * @throws LogStartException with what to do
+     * @throws LogStartException with the remedy
      */
     void check() throws IOException {
         Files.createDirectories(options.dataDir());
@@ -59,7 +59,9 @@ final class NodeIdentity {
         }
     }
 
-    /** A directory of something else was hardly meant, and whoever cleans it up would take the log along. */
+    /**
+     * Rejects a directory with unrelated files. It was probably chosen by mistake, and a cleanup would delete the log.
+     */
     private void requireNothingForeign() throws IOException {
         try (Stream<Path> present = Files.list(options.dataDir())) {
             List<String> foreign = present.map(path -> String.valueOf(path.getFileName()))
@@ -75,12 +77,12 @@ final class NodeIdentity {
         }
     }
 
-    /** What a file system or its operator puts into an empty volume. */
+    /** Whether a file system or an administrator may have put this file into an otherwise empty volume. */
     static boolean belongsToVolume(String name) {
         return name.startsWith(".") || name.equals("lost+found");
     }
 
-    /** What may be there before the first start has come to its end. */
+    /** Whether the coordinator may create this file before its first start has finished. */
     private boolean isOurs(String name) {
         return name.startsWith("node.")
                 || name.startsWith("feature.level")
@@ -89,19 +91,19 @@ final class NodeIdentity {
                 || name.equals(String.valueOf(options.raftDir().getFileName()));
     }
 
-    /** Whether this directory has been started with before, or was made by a restore. */
+    /** Whether a node has been started with this directory before, or a restore created it. */
     boolean hasTakenPart() throws IOException {
         return Files.exists(options.raftDir()) || (Files.exists(file) && is(JOINED));
     }
 
-    /** Notes that the node takes part from now on. */
+    /** Records that the node participates from now on. */
     void joined() throws IOException {
         if (!is(JOINED)) {
             write(true, is(MEMBER));
         }
     }
 
-    /** Notes that the node has been a member: if it is none later, then because it was removed. */
+    /** Records that the node has been a member. If it is not a member later, it must have been removed. */
     void member() throws IOException {
         if (!is(MEMBER)) {
             write(is(JOINED), true);
@@ -139,7 +141,7 @@ final class NodeIdentity {
         }
     }
 
-    /** The log of a restored cluster has its generation behind the cluster's name. */
+    /** Strips the generation, which the log of a restored cluster appends to the cluster name. */
     private static String name(String cluster) {
         return cluster.replaceAll("/[0-9]+$", "");
     }

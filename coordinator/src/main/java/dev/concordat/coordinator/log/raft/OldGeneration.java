@@ -6,15 +6,15 @@ import java.lang.management.MemoryType;
 import java.util.Comparator;
 
 /**
- * Where the collector of this JVM keeps what lives long. With one that divides the heap anew all the time that is all of the
- * heap.
+ * Measures the memory pool in which this JVM's collector keeps long-lived objects. For a collector that continuously
+ * repartitions the heap, that is the whole heap.
  */
 final class OldGeneration implements HeapFloor.Probe {
 
     private final MemoryPoolMXBean pool;
 
     OldGeneration() {
-        // Of a pool for what is young no threshold can be watched, in any collector.
+        // No collector supports a usage threshold on a young-generation pool.
         this.pool = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(each -> each.getType() == MemoryType.HEAP && each.isUsageThresholdSupported())
                 .max(Comparator.comparingLong(each -> each.getUsage().getMax()))

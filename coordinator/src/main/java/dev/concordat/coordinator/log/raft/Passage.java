@@ -5,9 +5,9 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
 /**
- * What entries go through on this node, whoever sends them.
+ * The components that every entry passes through on this node, regardless of its origin.
  *
- * @param threads for whoever waits for an entry
+ * @param threads runs the tasks that wait for an entry
  */
 record Passage(LocalAppends local, JointAppends joint, Forwarders forwarders, ExecutorService threads) {
 

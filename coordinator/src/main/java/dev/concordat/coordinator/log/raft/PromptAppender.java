@@ -14,14 +14,15 @@ import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AwaitForSignal;
 
 /**
- * Sends entries and heartbeats to one follower, and tells one that has callers at once what is committed. Ratis leaves that to
- * the next entry or heartbeat: where neither is due, half an election timeout goes by (read in 3.3.0; see ADR 41).
+ * Sends entries and heartbeats to one follower, and sends a new commit index immediately if the follower has waiting
+ * callers. Ratis sends it only with the next entry or heartbeat, which can take half an election timeout (as of Ratis
+ * 3.3.0; see ADR 41).
  */
 final class PromptAppender extends GrpcLogAppender {
 
     private final Forwarders forwarders;
     private final AwaitForSignal signal = new KeptSignal();
-    /** So far it has been told; each entry at most once, whatever it answers. */
+    /** The commit index last sent. Each value is sent at most once, regardless of the follower's reply. */
     private volatile long told = -1;
 
     private volatile boolean sendsSnapshot;
@@ -37,7 +38,10 @@ final class PromptAppender extends GrpcLogAppender {
         return signal;
     }
 
-    /** Ratis' own loses what comes between a look and the wait: then an entry waits for the next heartbeat. */
+    /**
+     * A signal that is kept until it is awaited. Ratis loses a signal sent between the check and the wait, which delays
+     * an entry until the next heartbeat.
+     */
     static final class KeptSignal extends AwaitForSignal {
 
         private final Semaphore signals = new Semaphore(0);
@@ -59,13 +63,16 @@ final class PromptAppender extends GrpcLogAppender {
         }
     }
 
-    /** Ratis asks this before it decides whether to send anything, and again before it decides what. */
+    /** Ratis calls this before it decides whether to send anything, and again before it decides what to send. */
     @Override
     public long getHeartbeatWaitTimeMs() {
         return hasNews() ? 0 : super.getHeartbeatWaitTimeMs();
     }
 
-    /** While entries are on their way a heartbeat says nothing of what is committed; their answer wakes this appender. */
+    /**
+     * Whether a new commit index should be sent now. While entries are in flight, a heartbeat conveys no commit index,
+     * and the reply to those entries wakes this appender.
+     */
     private boolean hasNews() {
         return getRaftLog().getLastCommittedIndex()
                         > Math.max(told, getFollower().getCommitIndex())
@@ -96,7 +103,11 @@ final class PromptAppender extends GrpcLogAppender {
         return super.newInstallSnapshotRequests(requestId, snapshot);
     }
 
-    /** @param recently how old the follower's last response may be */
+    /**
+     * Returns the leader's current view of the follower.
+     *
+     * @param recently the maximum age of a response that counts as recent
+     */
     LeaderPolicy.Follower sample(Duration recently) {
         boolean responds = getFollower().getLastRpcResponseTime().elapsedTimeMs() <= recently.toMillis();
         return new LeaderPolicy.Follower(getFollowerId().toString(), acknowledged(), responds, sendsSnapshot);
@@ -112,7 +123,7 @@ final class PromptAppender extends GrpcLogAppender {
         notifyLogAppender();
     }
 
-    /** Runs under the lock by which Ratis guards the follower's next index. */
+    /** Runs under the lock with which Ratis guards the follower's next index. */
     private void rewindIfDue() {
         if (resendIsDue && !hasPendingDataRequests()) {
             resendIsDue = false;

@@ -11,19 +11,20 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node must know to take part in the log.
+ * The options that a node needs to participate in the replicated log.
  *
- * @param node name of this node, unique in the cluster and never used again for another
- * @param cluster name of the cluster
- * @param dataDir this node's own directory; the log lives in {@code raft} below it
- * @param members all voters when the cluster was made, this node among them; one member is a cluster of one. What the
- *     data directory says of the members counts for more
- * @param joins whether this node is to be added to a running cluster; it then stands alone among the members
- * @param snapshotEvery entries after which a snapshot is written
- * @param minFreeBytes free space below which nothing new is begun; the node does not start below an eighth of it
- * @param timing how long it waits
- * @param clock stamps the entries while this node leads (R4)
- * @param tls of each new connection between nodes, which show their certificates to each other; null for none
+ * @param node the name of this node, unique in the cluster and never reused for another node
+ * @param cluster the name of the cluster
+ * @param dataDir this node's data directory; the log is in its subdirectory {@code raft}
+ * @param members the initial voters, including this node; one member makes a single-node cluster. The membership stored
+ *     in the data directory takes precedence
+ * @param joins whether this node is to be added to a running cluster. It is then the only element of {@code members}
+ * @param snapshotEvery the number of entries after which a snapshot is written
+ * @param minFreeBytes the free disk space below which new work is rejected. Below an eighth of it, the node does not
+ *     start
+ * @param timing the timeouts
+ * @param clock timestamps the entries while this node is the leader (R4)
+ * @param tls supplies the mutual TLS context for each new connection between nodes, or null for no TLS
  */
 public record RaftOptions(
         String node,
@@ -37,10 +38,10 @@ public record RaftOptions(
         InstantSource clock,
         @Nullable Supplier<SSLContext> tls) {
 
-    /** Entries between two snapshots where nothing else is said. */
+    /** Default number of entries between two snapshots. */
     public static final long DEFAULT_SNAPSHOT_EVERY = 100_000;
 
-    /** Two log segments and a snapshot of some size. */
+    /** Default disk space threshold: enough for two log segments and a sizeable snapshot. */
     public static final long DEFAULT_MIN_FREE_BYTES = 128L * 1024 * 1024;
 
     public RaftOptions {
@@ -63,12 +64,12 @@ public record RaftOptions(
         }
     }
 
-    /** The options with everything else as by default. */
+    /** Creates options with defaults for all other values. */
     public static RaftOptions of(String node, String cluster, Path dataDir, List<Member> members) {
         return of(node, cluster, dataDir, members, false);
     }
 
-    /** The options with everything else as by default. */
+    /** Creates options with defaults for all other values. */
     public static RaftOptions of(String node, String cluster, Path dataDir, List<Member> members, boolean joins) {
         return new RaftOptions(
                 node,
@@ -83,17 +84,17 @@ public record RaftOptions(
                 null);
     }
 
-    /** The same with other waits. */
+    /** Returns a copy with other timeouts. */
     public RaftOptions with(Timing other) {
         return new RaftOptions(node, cluster, dataDir, members, joins, snapshotEvery, minFreeBytes, other, clock, tls);
     }
 
-    /** The same with another floor. */
+    /** Returns a copy with another disk space threshold. */
     public RaftOptions withMinFreeBytes(long bytes) {
         return new RaftOptions(node, cluster, dataDir, members, joins, snapshotEvery, bytes, timing, clock, tls);
     }
 
-    /** The same with TLS, or without. */
+    /** Returns a copy with the given TLS context, or without TLS for null. */
     public RaftOptions withTls(@Nullable Supplier<SSLContext> other) {
         return new RaftOptions(
                 node, cluster, dataDir, members, joins, snapshotEvery, minFreeBytes, timing, clock, other);
@@ -113,15 +114,15 @@ public record RaftOptions(
     /**
      * A voter.
      *
-     * @param host name or address under which the others reach it, and on which it listens
-     * @param port of its log
+     * @param host the host name or address on which it listens and at which the other nodes reach it
+     * @param port its Raft port
      */
     public record Member(String node, String host, int port) {
 
         /**
-         * Reads {@code host:port}.
+         * Parses {@code host:port}.
          *
-         * @throws IllegalArgumentException if it is not of that form
+         * @throws IllegalArgumentException if the address does not have that form
          */
         public static Member of(String node, String address) {
             int colon = address.lastIndexOf(':');
@@ -137,23 +138,24 @@ public record RaftOptions(
     }
 
     /**
-     * How long this node waits.
+     * The timeouts of this node.
      *
-     * @param electionMin shortest time without a leader before it asks for votes
-     * @param electionMax longest such time
-     * @param patience how long an append or a read looks for a leader before it is refused
-     * @param appendTimeout how long an append may take before it ends as indeterminate
+     * @param electionMin the minimum time without a leader before it starts an election
+     * @param electionMax the maximum such time
+     * @param patience how long an append or a read tries to reach a leader before it is rejected
+     * @param appendTimeout how long an append may take before it fails as indeterminate
      */
     public record Timing(Duration electionMin, Duration electionMax, Duration patience, Duration appendTimeout) {
 
         private static final Duration ELECTION = Duration.ofMillis(300);
 
-        /** Failover within a second on most days, calls answered within five. */
+        /** The defaults: failover usually takes less than a second, and calls return within five seconds. */
         public static final Timing DEFAULT = electing(ELECTION);
 
         /**
-         * With elections after once to twice the time given, the rest as by default. Ratis waits up to one such time
-         * more, as it looks at the clock once in each: that keeps two nodes from standing at the same moment.
+         * Creates timeouts with an election timeout of one to two times the given time, and defaults for the rest.
+         * Ratis checks the clock once per timeout and so waits up to one timeout longer, which keeps two nodes from
+         * becoming candidates simultaneously.
          */
         public static Timing electing(Duration election) {
             return new Timing(election, election.multipliedBy(2), Duration.ofSeconds(2), Duration.ofSeconds(5));
@@ -169,7 +171,7 @@ public record RaftOptions(
         }
     }
 
-    /** The group's identifier, the same on every node because it follows from the cluster's name. */
+    /** Returns the Raft group id. It is derived from the cluster name, so it is the same on every node. */
     UUID groupUuid() {
         return UUID.nameUUIDFromBytes(("concordat/" + cluster).getBytes(StandardCharsets.UTF_8));
     }

@@ -17,16 +17,21 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Every setting of Ratis that differs from its default or must not change with it, each with its reason. */
+/**
+ * Builds the Ratis configuration. It lists every setting that differs from its default or is pinned to it, each with
+ * the reason.
+ */
 final class RaftSettings {
 
-    /** Appends that wait at one leader, from all nodes. */
+    /** Maximum number of appends pending at the leader, from all nodes. */
     private static final int PENDING_APPENDS = 4_096;
 
     /** Snapshots kept: the newest, and one before it in case the newest turns out to be unreadable. */
     private static final int SNAPSHOTS_KEPT = 2;
 
-    /** Of the entries of a closed segment the leader needs the newest only, for followers that are a little behind. */
+    /**
+     * The segment size. The leader needs only the newest entries of a closed segment, for slightly lagging followers.
+     */
     private static final SizeInBytes SEGMENT = SizeInBytes.valueOf("8MB");
 
     private RaftSettings() {}
@@ -34,7 +39,7 @@ final class RaftSettings {
     static RaftGroup group(RaftOptions options) {
         RaftGroupId id = RaftGroupId.valueOf(options.groupUuid());
         if (options.joins()) {
-            // A listener of nobody: it never asks for votes and gives none, until a leader tells it of its group.
+            // Start as a listener without a group, which neither requests nor grants votes until a leader adds it.
             return RaftGroup.valueOf(id, peer(options.self(), RaftPeerRole.LISTENER));
         }
         return RaftGroup.valueOf(
@@ -66,49 +71,49 @@ final class RaftSettings {
     }
 
     private static void storage(RaftProperties properties, RaftOptions options) {
-        // The default is below /tmp, which does not survive.
+        // The default is under /tmp, which is not persistent.
         RaftServerConfigKeys.setStorageDir(properties, List.of(options.raftDir().toFile()));
-        // A node that starts on a full disk would stop again at its first entry. Far below the floor for new work, so
-        // that a node which stopped there can finish what was begun.
+        // A node that starts on a full disk would halt at its first entry. The limit is far below the threshold for new
+        // work, so that a node that stopped at the threshold can still finish existing transactions.
         RaftServerConfigKeys.setStorageFreeSpaceMin(properties, SizeInBytes.valueOf(options.minFreeBytes() / 8));
         // Pinned: an entry counts only when it has been flushed (R9).
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // Pinned: the other policy drops acknowledged entries behind a damaged one.
+        // Pinned: the other policy drops the acknowledged entries that follow a damaged one.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
-        // The default acknowledges entries that it has not: while an append is being flushed, one that begins with the
-        // same entry and has more of them is taken for the same and dropped, yet acknowledged to its last entry. The
-        // leader counts them towards a majority, and never sends them again.
+        // The default acknowledges entries that were never stored. While an append is being flushed, a longer one that
+        // starts with the same entry is dropped as a duplicate, but acknowledged up to its last entry. The leader
+        // counts those entries towards a majority and never resends them.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // The default acknowledges a repeated append before the first one is flushed.
         RaftConfigKeys.Rpc.setType(properties, new DurableRpc());
-        // The default writes, flushes and sends one more entry for each that is committed, which says so: for whoever
-        // has lost a majority and asks a survivor what was committed. We restore from a backup.
+        // The default writes, flushes and sends an additional entry to record each commit. That lets a survivor report
+        // the commit index after a majority is lost, a case in which we restore from a backup.
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
-        // The defaults keep 200 MB of entries in memory that are on the disk, beside one open segment of 32 MB.
+        // The defaults cache 200 MB of flushed entries in memory, in addition to one open segment of 32 MB.
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SEGMENT);
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 1);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SEGMENT);
-        // "The same answer again" is kept in our state; this cache only spares twins of entries during a failover.
+        // Our state makes requests idempotent. This cache only avoids duplicate entries during a failover.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
     private static void snapshots(RaftProperties properties, RaftOptions options) {
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, options.snapshotEvery());
-        // A quick start after an orderly stop.
+        // Speeds up the start after a graceful shutdown.
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, true);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, SNAPSHOTS_KEPT);
-        // Else one dead follower keeps every entry and fills the disks of the others; it gets a snapshot instead.
+        // Otherwise one dead follower blocks all purging and fills the other disks. It gets a snapshot instead.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        // The default keeps segments until 1,024 more entries have come, which may be gigabytes on a disk that is full.
+        // The default keeps segments until 1,024 more entries have arrived, which may be gigabytes on a full disk.
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 
     private static void reads(RaftProperties properties, RaftOptions options) {
-        // The default answers from a leader that may have been deposed.
+        // The default serves reads from a leader that may have been deposed.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
-        // Pinned: a lease would make a long pause of the process a question of safety.
+        // Pinned: with a leader lease, a long process pause could violate safety.
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
         RaftServerConfigKeys.Read.setTimeout(properties, time(options.timing().patience()));
     }
@@ -116,10 +121,10 @@ final class RaftSettings {
     private static void elections(RaftProperties properties, RaftOptions options) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(options.timing().electionMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(options.timing().electionMax()));
-        // Pinned: a node that was cut off must not depose a working leader when it comes back.
+        // Pinned: a partitioned node must not depose a working leader when it comes back.
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // A leader that lost its followers' answers stands again after a few elections of others. The default of 10 s
-        // leaves a cluster with one dead node without a leader for so long whenever a new leader falters.
+        // A leader that stepped down for lack of responses may be a candidate again after a few election timeouts. With
+        // the default of 10 s, a cluster with one dead node has no leader for that long whenever a new leader falters.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
                 properties, time(options.timing().electionMax().multipliedBy(3)));
         // The default of 3 s would outlast several elections.
@@ -128,9 +133,9 @@ final class RaftSettings {
     }
 
     private static void limits(RaftProperties properties) {
-        // All larger than our largest entry, and bounded: at a bound the append is refused.
+        // All limits exceed our largest entry. An append that hits a limit is rejected.
         SizeInBytes batch = SizeInBytes.valueOf(4L * EntryCodec.MAX_BYTES);
-        // A snapshot goes in pieces: a follower keeps one of them in memory, and a lost one is sent again by itself.
+        // Send snapshots in chunks: a follower keeps one chunk in memory, and a lost chunk is resent on its own.
         RaftServerConfigKeys.Log.Appender.setSnapshotChunkSizeMax(
                 properties, SizeInBytes.valueOf(EntryCodec.MAX_BYTES));
         RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, batch);
@@ -141,17 +146,17 @@ final class RaftSettings {
     }
 
     private static void members(RaftProperties properties) {
-        // The default is three election timeouts, less than the loading of a large snapshot may take.
+        // The default of three election timeouts may be too short to load a large snapshot.
         RaftServerConfigKeys.setStagingTimeout(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
     private static void network(RaftProperties properties, RaftOptions options) {
         // The default waits for up to a millisecond between any two messages to a follower, heartbeats among them.
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
-        // By default a node that was down for half a minute is called every five seconds only, so that catching up
-        // begins late.
+        // By default, a node that was down for half a minute is contacted only every five seconds, which delays its
+        // catch-up.
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,10, 100ms,20, 500ms,1000000");
-        // Listen only where the others were told to call: the log's port is not for clients.
+        // Listen only on the address that the other nodes use: the Raft port is not for clients.
         GrpcConfigKeys.Server.setHost(properties, options.self().host());
         GrpcConfigKeys.Server.setPort(properties, options.self().port());
         RaftClientConfigKeys.Rpc.setRequestTimeout(

@@ -35,10 +35,10 @@ import org.apache.ratis.util.ExitUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The replicated log on Apache Ratis; one voter of one cluster. */
+/** The {@link ReplicatedLog} implementation on Apache Ratis. An instance is one node of one cluster. */
 public final class RatisLog implements ReplicatedLog {
 
-    /** Appends of this node that may be on their way at once; more are refused. */
+    /** Maximum number of this node's appends in flight. Further appends are rejected. */
     static final int MAX_APPENDS_IN_FLIGHT = 1_024;
 
     private static final Logger LOGGER = LoggerFactory.getLogger(RatisLog.class);
@@ -61,10 +61,10 @@ public final class RatisLog implements ReplicatedLog {
     private final Semaphore inFlight = new Semaphore(MAX_APPENDS_IN_FLIGHT);
     private final Forwarders forwarders;
     private volatile boolean closed;
-    /** Before it is over, no other node is looked for that has room. */
+    /** The earliest time of the next search for a node with free disk space. */
     private volatile Deadline relief = Deadline.in(Duration.ZERO);
 
-    /** What the watchdog looks with, and whom it tells. */
+    /** The watchdog's disk probe, and the targets of its findings. */
     private record Watching(DiskFloor.Probe probe, NodeVitals vitals, Halt halt) {}
 
     private RatisLog(
@@ -96,16 +96,17 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     /**
-     * Opens this node's log and joins the cluster; does not wait for a leader. The observers are told of the snapshot
-     * and of entries from here on, before this method returns.
+     * Opens this node's log and joins the cluster, without waiting for a leader. The observers start to receive the
+     * snapshot and entries before this method returns.
      *
-     * @throws LogStartException if the directory is not this node's, has lost its log or is damaged, or the port is taken
+     * @throws LogStartException if the directory belongs to another node, has lost its log or is damaged, or the port
+     *     is in use
      */
     public static RatisLog open(RaftOptions options, List<LogObserver> observers, Halt halt) {
         return open(options, observers, new NodeVitals(), halt);
     }
 
-    /** The same, telling of this node's health. */
+    /** Opens the log as above, and reports this node's health to {@code vitals}. */
     public static RatisLog open(RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt) {
         return open(options, observers, vitals, halt, () -> Files.getFileStore(options.dataDir())
                 .getUsableSpace());
@@ -113,7 +114,7 @@ public final class RatisLog implements ReplicatedLog {
 
     static RatisLog open(
             RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt, DiskFloor.Probe probe) {
-        // Ratis ends the process when its port is taken; here that is a reason not to start, like others.
+        // Ratis exits the process if its port is in use. Here that is a startup failure like any other.
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();
         ReadIndexHeartbeats.requireEachReadConfirmed();
@@ -206,7 +207,7 @@ public final class RatisLog implements ReplicatedLog {
         return relay;
     }
 
-    /** Changes the members; ends with this log. */
+    /** Returns the membership operations, which are usable until this log is closed. */
     public ClusterMembership membership() {
         return membership;
     }
@@ -241,7 +242,7 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    /** Exchanges entries for a snapshot, which gives their space back. */
+    /** Takes a snapshot in the background, which frees the disk space of the entries that it replaces. */
     private void snapshotSoon() {
         threads.execute(() -> {
             try {
@@ -252,7 +253,7 @@ public final class RatisLog implements ReplicatedLog {
         });
     }
 
-    /** Asked each second while this node's disk is short. */
+    /** Tries to transfer leadership to a node with free disk space. Called every second while disk space is low. */
     private void seekRoom() {
         if (relief.isOver() && status().role() == LogStatus.Role.LEADER) {
             relief = Deadline.in(BETWEEN_RELIEFS);
@@ -268,7 +269,7 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    /** Stops without a word to the others. */
+    /** Stops without notifying the other nodes. */
     void end() {
         closed = true;
         watchdog.close();
@@ -283,12 +284,12 @@ public final class RatisLog implements ReplicatedLog {
         }
     }
 
-    /** Takes what other nodes send. */
+    /** Returns the server that receives the requests of other nodes. */
     RaftServer server() {
         return server;
     }
 
-    /** Spares the others an election, and whoever waits for them. */
+    /** Transfers leadership, so that the other nodes and their callers need not wait for an election. */
     void handOverBeforeStop() {
         membership.leadElsewhere(status());
     }

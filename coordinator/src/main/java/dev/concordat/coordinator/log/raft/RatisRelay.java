@@ -26,12 +26,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Relays requests as stale reads, which Ratis passes to the state machine of the addressed node without an entry or a quorum. They
- * share one stream on a connection of their own, so that requests that wait cost no thread and never delay an append.
+ * Relays requests as stale reads, which Ratis passes to the state machine of the addressed node without an entry or a
+ * quorum. They share one stream on a dedicated connection, so that waiting requests use no thread and never delay an
+ * append.
  */
 final class RatisRelay implements LeaderRelay, AutoCloseable {
 
-    /** Starts every relayed request; no node name looks like it. */
+    /** The prefix of every relayed request. No node name has this form. */
     static final ByteString PREFIX = ByteString.copyFromUtf8("?relay ");
 
     /** Ratis has one timeout for all requests of a stream; it must not end a request before its own timeout does. */
@@ -80,7 +81,7 @@ final class RatisRelay implements LeaderRelay, AutoCloseable {
             return reply.getMessage().getContent().toByteArray();
         } catch (ExecutionException | TimeoutException e) {
             IOException failure = new IOException("no response from node " + peer.getId(), e);
-            // A stream that failed stays closed, and one to a machine that vanished never fails.
+            // A failed stream stays closed, and a stream to a vanished machine never fails.
             if (connection.compareAndSet(used, used + 1)) {
                 threads.execute(() -> {
                     rpc.handleException(peer.getId(), failure, true);

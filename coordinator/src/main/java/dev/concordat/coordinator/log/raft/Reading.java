@@ -17,8 +17,8 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads. All reads that arrive while the leader is being asked share the next question, since an answer is
- * good only for reads that began before the question did.
+ * Performs linearizable reads in batches. Reads that arrive while a confirmation from the leader is in flight share the
+ * next one, because a confirmation is valid only for reads that began before it was requested.
  */
 final class Reading {
 
@@ -51,7 +51,7 @@ final class Reading {
             asking = true;
             executor.execute(this::askUntilNobodyWaits);
         }
-        // A copy, so that a caller who completes or cancels it does not do so for the others.
+        // Return a copy, so that one caller's completing or cancelling it does not affect the others.
         return joined.copy();
     }
 
@@ -63,13 +63,13 @@ final class Reading {
                 CoordinatorState state = replica.applied().state();
                 end(() -> waiting.complete(state));
             } catch (RuntimeException | Error e) {
-                // Whatever it is: the next ones who wait must be asked for all the same.
+                // Catch everything: the next batch must be processed regardless of this failure.
                 end(() -> waiting.completeExceptionally(e));
             }
         }
     }
 
-    /** Whoever waits goes on elsewhere, unless the log is closing. */
+    /** Completes a batch on another thread, unless the log is closing. */
     private void end(Runnable answer) {
         try {
             executor.execute(answer);
@@ -85,7 +85,7 @@ final class Reading {
         return batch;
     }
 
-    /** Returns once this node has applied whatever the leader had committed when it was asked. */
+    /** Blocks until this node has applied everything that the leader had committed at the time of the request. */
     private void ask() {
         Deadline end = Deadline.in(patience);
         while (true) {
@@ -122,7 +122,7 @@ final class Reading {
         }
     }
 
-    /** A log that is closed answers at once, for as long as it is asked. */
+    /** Avoids a busy loop, because a closed log fails every read immediately. */
     private static void pause() {
         try {
             Thread.sleep(PAUSE);

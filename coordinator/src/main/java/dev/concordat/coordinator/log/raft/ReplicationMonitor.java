@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects and repairs replication that stands still while heartbeats or connections look fine (ADR 55). A leader acts as
- * {@link LeaderPolicy} decides. Any other node is ready only while its {@link LeaderProbe} succeeds, and replaces its
- * connections while it does not.
+ * Detects and repairs replication that has stalled although heartbeats or connections appear healthy (ADR 55). A leader
+ * acts as {@link LeaderPolicy} decides. Any other node is ready only while its {@link LeaderProbe} succeeds, and
+ * replaces its connections while the probe fails.
  */
 final class ReplicationMonitor implements AutoCloseable {
 
@@ -53,7 +53,7 @@ final class ReplicationMonitor implements AutoCloseable {
                 Loop.start(Thread.ofPlatform().daemon().name("replication-monitor"), this::check));
     }
 
-    /** Heartbeats are half an election timeout apart, however long that is. */
+    /** Returns the check interval, at least one election timeout, because heartbeats are half a timeout apart. */
     private Duration interval() {
         Duration election = Duration.ofMillis(division.properties().minRpcTimeoutMs());
         return election.compareTo(SHORTEST_INTERVAL) > 0 ? election : SHORTEST_INTERVAL;

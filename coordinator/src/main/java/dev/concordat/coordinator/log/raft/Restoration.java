@@ -25,8 +25,8 @@ import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.util.SizeInBytes;
 
 /**
- * Makes the log of a new cluster of one in an empty directory, from a backup. The log appears under its name by a single
- * renaming at the end; whatever an interruption leaves behind is either made anew or refused, never taken for a log.
+ * Restores a backup into an empty directory, as the log of a new single-node cluster. A single rename at the end puts
+ * the log in place, so the remains of an interrupted restore are recreated or rejected, but never used as a log.
  */
 public final class Restoration {
 
@@ -45,9 +45,10 @@ public final class Restoration {
     }
 
     /**
-     * Refuses a directory in which a restore was interrupted: started without it, the node would begin an empty cluster.
+     * Rejects a directory with an interrupted restore. Started without the restore, the node would create an empty
+     * cluster.
      *
-     * @throws LogStartException with what to do
+     * @throws LogStartException with the remedy
      */
     public void requireFinished() {
         if (Files.exists(marker) && !Files.exists(options.raftDir()) && !hasTakenPart()) {
@@ -56,7 +57,7 @@ public final class Restoration {
         }
     }
 
-    /** Whether this directory was made from this very file before; then there is nothing to do. */
+    /** Whether this directory was already restored from this file, in which case there is nothing to do. */
     public boolean isDoneWith(Path backup) throws IOException {
         return Files.exists(options.raftDir())
                 && Files.exists(marker)
@@ -64,12 +65,12 @@ public final class Restoration {
     }
 
     /**
-     * Restores.
+     * Restores the backup.
      *
-     * @param cluster id of the cluster, the same as that of the backup
-     * @param generation of the new cluster, higher than that of the backup
-     * @param lostUntil no identifier that the lost cluster may have decided was created later
-     * @throws LogStartException if the directory is not empty, or the file is no backup to restore from
+     * @param cluster the cluster id, which must equal that of the backup
+     * @param generation the generation of the new cluster, which must be higher than that of the backup
+     * @param lostUntil the latest creation time of any id that the lost cluster may have decided
+     * @throws LogStartException if the directory is not empty, or the file is not a usable backup
      */
     public BackupHeader run(Path backup, String cluster, int generation, LogTime lostUntil) {
         try {
@@ -151,7 +152,7 @@ public final class Restoration {
         }
     }
 
-    /** As Ratis keeps it: storage with a term, and a snapshot as if it had been taken of one entry. */
+    /** Writes the state in the Ratis layout: storage with a term, and a snapshot as if taken after one entry. */
     private void write(CoordinatorState state) throws IOException {
         Path group = unfinished.resolve(options.groupUuid().toString());
         Files.createDirectories(unfinished);
@@ -190,7 +191,7 @@ public final class Restoration {
         }
     }
 
-    /** Tells one backup from another; the digest of all of it stands at its end. */
+    /** Identifies a backup by its last bytes, which are the digest of its content. */
     private static String fingerprint(Path backup) throws IOException {
         byte[] all = Files.readAllBytes(Objects.requireNonNull(backup));
         byte[] end = Arrays.copyOfRange(all, Math.max(0, all.length - 32), all.length);

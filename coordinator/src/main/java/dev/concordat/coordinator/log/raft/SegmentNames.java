@@ -11,25 +11,27 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The names of the log's segments, for somebody who asks at each flush. Not thread-safe. */
+/** Caches the file names of the log's segments, which are needed at every flush. Not thread-safe. */
 final class SegmentNames {
 
     private static final String SEGMENT = "log_";
 
-    /** Changes of a directory that are further apart have different times, on any file system. */
+    /** On any file system, directory changes further apart than this have different modification times. */
     private static final Duration TICK = Duration.ofSeconds(2);
 
     private final Path directory;
     private Set<String> names = Set.of();
 
-    /** When the directory had last changed as the names were read; null if another change could bear the same time. */
+    /**
+     * The directory's modification time when the names were read, or null if a later change could have the same time.
+     */
     private @Nullable FileTime asOf;
 
     SegmentNames(Path directory) {
         this.directory = directory;
     }
 
-    /** As they are now; lists the directory only if it has changed. */
+    /** Returns the current names. Lists the directory only if it has changed. */
     Set<String> present() throws IOException {
         FileTime changed = Files.getLastModifiedTime(directory);
         if (!changed.equals(asOf)) {

@@ -9,12 +9,16 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 
-/** Starts Ratis' server with the log that is in the node's directory. */
+/** Starts the Ratis server on the log in the node's data directory. */
 final class ServerStart {
 
     private ServerStart() {}
 
-    /** @throws LogStartException if the other members know this node at another address */
+    /**
+     * Builds and starts the server.
+     *
+     * @throws LogStartException if the other members know this node at another address
+     */
     static RaftServer of(RaftOptions options, Wire wire, Passage passage, CoordinatorStateMachine machine)
             throws IOException {
         RaftGroup group = RaftSettings.group(options);
@@ -37,7 +41,7 @@ final class ServerStart {
         }
     }
 
-    /** The others would go on looking for it where they know it, in vain and without a word. */
+    /** Rejects a changed address, because the other nodes would silently keep calling the old one. */
     private static void requireKnownAddress(RaftOptions options, RaftConfiguration members) {
         RaftPeer self =
                 members.getPeer(RaftPeerId.valueOf(options.node()), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER);

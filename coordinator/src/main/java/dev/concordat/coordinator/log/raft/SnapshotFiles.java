@@ -21,14 +21,14 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots as files that Ratis can find and send to other nodes: {@code snapshot.<term>_<index>} with its MD5 beside it.
- * A snapshot becomes visible to Ratis only by {@link #publish}.
+ * Stores snapshots as files that Ratis can find and send to other nodes: {@code snapshot.<term>_<index>} and its MD5
+ * file. A snapshot becomes visible to Ratis only through {@link #publish}.
  */
 final class SnapshotFiles extends SimpleStateMachineStorage {
 
     private boolean untidy = true;
 
-    /** When it was last looked for. */
+    /** Whether the last lookup found no snapshot. */
     private volatile boolean none;
 
     /** Writes a snapshot durably; may take long and needs no lock. */
@@ -39,9 +39,9 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         return new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), at);
     }
 
-    /** Ratis moves a snapshot that came from the leader into its place without forcing it. */
+    /** Syncs a snapshot received from the leader, which Ratis moves into place without syncing. */
     void forceInstalled() throws IOException {
-        // The inherited getter of the directory gives null.
+        // The inherited getter for the directory returns null.
         Path directory = Objects.requireNonNull(getSnapshotFile(0, 0).toPath().getParent());
         try (Stream<Path> installed = Files.list(directory)) {
             for (Path file : installed.filter(Files::isRegularFile).toList()) {
@@ -52,7 +52,10 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         DurableFiles.force(Objects.requireNonNull(directory.toAbsolutePath().getParent()));
     }
 
-    /** Ratis asks before each message to each node, and would read the directory each time as long as there is none. */
+    /**
+     * Ratis calls this before every message to every node, and would list the directory each time while there is no
+     * snapshot.
+     */
     @Override
     public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
         return none ? null : super.getLatestSnapshot();
@@ -64,7 +67,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         untidy = true;
     }
 
-    /** Called by Ratis after every attempt; looks at the directory only when there is something new in it. */
+    /** Ratis calls this after every snapshot attempt. Scans the directory only if it has a new snapshot. */
     @Override
     public synchronized void cleanupOldSnapshots(SnapshotRetentionPolicy policy) throws IOException {
         if (untidy) {
@@ -89,7 +92,7 @@ final class SnapshotFiles extends SimpleStateMachineStorage {
         Path file = latest.getFile().getPath();
         @Nullable MD5Hash digest = latest.getFile().getFileDigest();
         if (digest == null) {
-            // The process ended between the two files. The snapshot verifies itself below.
+            // The process ended between writing the two files. The snapshot's own checksum is verified below.
             MD5FileUtil.computeAndSaveMd5ForFile(file.toFile());
         } else if (!digest.equals(MD5FileUtil.computeMd5ForFile(file.toFile()))) {
             throw new UnreadableLogException("the snapshot " + file + " does not match its MD5");

@@ -12,14 +12,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes snapshots beside the applying of entries. Ratis asks for a snapshot on the thread that applies, and waits: so
- * asking starts the writing, and a later question is answered with what has become durable meanwhile.
+ * Writes snapshots in the background while entries are applied. Ratis requests a snapshot on the applying thread and
+ * blocks, so a request only starts the write, and a later request returns the snapshot once it is durable.
  */
 final class SnapshotWriter {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(SnapshotWriter.class);
 
-    /** A state and the entry that led to it. */
+    /** A state and the log position that produced it. */
     record Point(TermIndex at, CoordinatorState state) {}
 
     private final SnapshotFiles files;
@@ -33,15 +33,15 @@ final class SnapshotWriter {
     }
 
     /**
-     * Publishes what has been written since the last call; if nothing was, starts writing.
+     * Publishes the snapshot written since the last call, or starts writing if there is none.
      *
-     * @return index of the published snapshot, or {@link RaftLog#INVALID_LOG_INDEX}
+     * @return the index of the published snapshot, or {@link RaftLog#INVALID_LOG_INDEX}
      */
     long publishOrStart() {
         @Nullable SingleFileSnapshotInfo ready = written;
         if (ready == null) {
             if (!writing.isLocked()) {
-                // It computes for seconds: as a virtual thread it would keep a carrier from the callers.
+                // Writing takes seconds of CPU time. A virtual thread would keep a carrier thread from requests.
                 Thread.ofPlatform().daemon().name("snapshot-writer").start(this::writeQuietly);
             }
             return RaftLog.INVALID_LOG_INDEX;
@@ -64,15 +64,16 @@ final class SnapshotWriter {
         }
     }
 
-    /** What is done with a snapshot that came from the leader. */
+    /** Loads a snapshot received from the leader. */
     @FunctionalInterface
     interface Loading {
         void run() throws IOException;
     }
 
     /**
-     * Forgets what was written but not published, as a newer snapshot was installed, in a new directory. Waits for a write that is under
-     * way, and lets none begin before the newer state is there: Ratis takes no older snapshot than it has.
+     * Loads a newer snapshot that was installed in a new directory, and discards any unpublished one. Waits for a write
+     * in progress and blocks new writes until the newer state is loaded, because Ratis rejects a snapshot that is older
+     * than its current one.
      */
     void install(Loading loading) throws IOException {
         writing.lock();
@@ -97,7 +98,7 @@ final class SnapshotWriter {
         try {
             write();
         } catch (IOException | RuntimeException | Error e) {
-            // The log keeps all entries, so nothing is lost; the next entry starts another try.
+            // The log keeps all entries, so nothing is lost. The next entry triggers another attempt.
             LOGGER.atWarn().setCause(e).log("Could not write a snapshot");
         }
     }

@@ -21,7 +21,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.Nullable;
 
-/** Turns what Ratis tells about itself into a {@link LogStatus}. */
+/** Converts the state that Ratis reports into a {@link LogStatus}. */
 final class StatusView {
 
     private final RaftServer.Division division;
@@ -75,7 +75,7 @@ final class StatusView {
                 known == null ? null : known.lastContactAt());
     }
 
-    /** What this leader knows of its followers. */
+    /** The leader's data about one follower. */
     private record Progress(long matchIndex, Instant lastContactAt) {}
 
     private Map<String, Progress> progress(DivisionInfo info) {
@@ -85,7 +85,7 @@ final class StatusView {
         }
         List<ServerRpcProto> followers = info.getRoleInfoProto().getLeaderInfo().getFollowerInfoList();
         long @Nullable [] matches = info.getFollowerMatchIndices();
-        // Two questions: between them the leader may have changed, or the members. Then nothing is told this time.
+        // The leader or the members may have changed between the two calls. In that case, report no progress data.
         if (matches == null || matches.length != followers.size()) {
             return progress;
         }
@@ -112,7 +112,7 @@ final class StatusView {
         try {
             return log.getNextIndex() - 1;
         } catch (IllegalStateException closed) {
-            // Ratis says so of a log that was closed meanwhile; the role says it too.
+            // Ratis throws this if the log was closed meanwhile, which the role also shows.
             return Replica.NOTHING;
         }
     }

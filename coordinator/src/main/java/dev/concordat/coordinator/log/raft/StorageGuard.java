@@ -10,8 +10,8 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.AtomicFileOutputStream;
 
 /**
- * What Ratis leaves open about its files. It flushes entries, but not the directory that names a new segment; and it
- * goes on when the term, the vote or the members cannot be written: a candidate then waits for ever.
+ * Closes two durability gaps in Ratis. Ratis flushes entries, but does not sync the directory of a new segment. It also
+ * continues when the term, the vote or the members cannot be written, and a candidate then waits forever.
  */
 final class StorageGuard {
 
@@ -32,7 +32,7 @@ final class StorageGuard {
         };
     }
 
-    /** Forces the directories down to the log's, and halts the node when the term, vote or members cannot be written. */
+    /** Syncs the directories down to the log's, and halts the node if the term, vote or members cannot be written. */
     static StorageGuard watch(RaftStorage storage, Halt halt) throws IOException {
         Path directory = storage.getStorageDir()
                 .getCurrentDir()
@@ -52,7 +52,10 @@ final class StorageGuard {
         AtomicFileOutputStream.endOnFailure(directory, failures);
     }
 
-    /** Forces the directory if segments were begun, closed or removed since the last call. On the log's thread only. */
+    /**
+     * Syncs the directory if segments were created, closed or removed since the last call. Call only on the log's
+     * thread.
+     */
     void forceNewSegments() throws IOException {
         Set<String> present = segments.present();
         if (!present.equals(forced)) {

@@ -3,30 +3,30 @@ package dev.concordat.coordinator.log.raft;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Judges from a look each second whether the log still moves (L8). It counts looks and reads no clock: a process that was
- * paused has not looked either, and so finds nothing wrong when it goes on. On one thread.
+ * Decides from one check per second whether the log is making progress (L8). It counts checks instead of reading a
+ * clock, so a paused process, which ran no checks, finds nothing wrong when it resumes. Not thread-safe.
  */
 final class WatchPolicy {
 
-    /** Looks without progress, after which the node is better ended. */
+    /** Checks without progress after which the node should halt. */
     static final int PATIENCE = 10;
 
-    /** Looks without progress, after which probes are told. */
+    /** Checks without progress after which the health probes report a problem. */
     static final int SUSPICIOUS = 4;
 
     /**
-     * Where the log stands.
+     * The current positions of the log.
      *
-     * @param loading whether a snapshot is being loaded, which moves no index
+     * @param loading whether a snapshot is being loaded, during which no index advances
      */
     record Sample(long last, long flushed, long committed, long applied, boolean open, boolean loading) {}
 
-    /** What the looks have come to. */
+    /** The result of the checks so far. */
     sealed interface Progress {
 
         record Moving() implements Progress {}
 
-        /** Perhaps a slow disk. */
+        /** No progress for a short time, possibly because of a slow disk. */
         record Suspect(String what) implements Progress {}
 
         record Stuck(String what) implements Progress {}
@@ -39,9 +39,9 @@ final class WatchPolicy {
     private int closed;
 
     /**
-     * One look.
+     * Evaluates one check.
      *
-     * @param sample null if the last one has not been answered yet
+     * @param sample null if the previous sampling has not returned yet
      */
     Progress look(@Nullable Sample sample) {
         @Nullable Sample before = previous;

@@ -18,8 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks each second whether this node's log moves and whether its disk and its heap have room, and ends a node that is stuck (L8). The
- * looking and the judging are two threads, since whoever looks at a stuck log or disk may be stuck there himself.
+ * Checks every second that this node's log makes progress and that disk and heap have free space, and halts a node that
+ * is stuck (L8). Sampling and evaluation run on separate threads, because a thread that samples a stuck log or disk may
+ * get stuck too.
  */
 final class Watchdog implements AutoCloseable {
 
@@ -43,8 +44,11 @@ final class Watchdog implements AutoCloseable {
     private @Nullable ReplicationMonitor replication;
 
     /**
-     * @param snapshot asks for a snapshot and returns at once
-     * @param seekRoom has another node lead that has room, if this one leads; returns at once
+     * Creates a watchdog that is not started yet.
+     *
+     * @param snapshot requests a snapshot and returns immediately
+     * @param seekRoom transfers leadership to a node with free disk space if this node is the leader, and returns
+     *     immediately
      */
     Watchdog(
             RaftServer.Division division,
@@ -78,14 +82,16 @@ final class Watchdog implements AutoCloseable {
             lookAtDisk();
             answer.set(sample());
         } catch (RuntimeException closing) {
-            // Ratis throws so while the log is being opened, replaced or closed; if that lasts, nothing is
-            // answered.
+            // Ratis throws while the log is being opened, replaced or closed. If that persists, no sample arrives.
             LOGGER.atDebug().setCause(closing).log("Could not check the progress of the Raft log");
         }
         Thread.sleep(INTERVAL);
     }
 
-    /** Alone, as it waits for a collection: with some collectors for longer than a log may be silent. */
+    /**
+     * Runs on its own thread, because it waits for a garbage collection, which with some collectors takes longer than
+     * the log may go without a sample.
+     */
     private void lookAtHeap() throws InterruptedException {
         heap.look();
         Thread.sleep(INTERVAL);
@@ -126,7 +132,7 @@ final class Watchdog implements AutoCloseable {
     private void judge() throws InterruptedException {
         Thread.sleep(INTERVAL);
         WatchPolicy.Progress progress = policy.look(answer.getAndSet(null));
-        // The log of a node that was removed stands still for good, and the node stays up to say so.
+        // The log of a removed node has stopped permanently, and the node stays up to report its removal.
         judge(membershipCheck.decides() ? new WatchPolicy.Progress.Moving() : progress);
     }
 
@@ -143,7 +149,7 @@ final class Watchdog implements AutoCloseable {
         }
     }
 
-    /** From now on nothing is judged. */
+    /** Stops all checks. */
     @Override
     public void close() {
         closed = true;

@@ -13,9 +13,9 @@ import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How nodes speak to each other: with the settings of Ratis, and with TLS on every connection or on none.
+ * The transport configuration between nodes: the Ratis settings, and TLS on all connections or on none.
  *
- * @param tls of each new connection, on either side; null for none
+ * @param tls supplies the context for each new connection, incoming or outgoing, or null for no TLS
  */
 record Wire(RaftProperties properties, @Nullable Supplier<SSLContext> tls) {
 
@@ -26,18 +26,18 @@ record Wire(RaftProperties properties, @Nullable Supplier<SSLContext> tls) {
         return new Wire(RaftSettings.properties(options), options.tls());
     }
 
-    /** The same with other settings. */
+    /** Returns a copy with other settings. */
     Wire with(RaftProperties other) {
         return new Wire(other, tls);
     }
 
-    /** Calls other nodes. */
+    /** Creates a client for calling other nodes. */
     RaftClientRpc client(ClientId id) {
         @Nullable LiveSslContext calls = calling();
         return GrpcClientRpc.create(id, properties, calls, calls);
     }
 
-    /** Answers other nodes, on one port whatever they want, and calls them. */
+    /** Creates the server side, which serves all requests of other nodes on one port and also calls those nodes. */
     GrpcServices server(RaftServer server) {
         return GrpcServicesImpl.newBuilder()
                 .setServer(server)
@@ -51,7 +51,7 @@ record Wire(RaftProperties properties, @Nullable Supplier<SSLContext> tls) {
         return tls == null ? null : LiveSslContext.calling(tls);
     }
 
-    /** For Ratis, which makes the server's side by itself. */
+    /** Returns the parameters that pass this object to Ratis, which creates the server side itself. */
     Parameters parameters(Passage passage) {
         Parameters parameters = new Parameters();
         parameters.put(PASSAGE, passage, Passage.class);

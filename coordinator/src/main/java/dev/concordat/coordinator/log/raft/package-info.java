@@ -1,5 +1,5 @@
 /**
- * The replicated log on Apache Ratis. The only package that knows Ratis; others use {@link
+ * The replicated log implementation on Apache Ratis. Only this package uses Ratis. Other packages use {@link
  * dev.concordat.coordinator.log.raft.RatisLog}.
  */
 @NullMarked

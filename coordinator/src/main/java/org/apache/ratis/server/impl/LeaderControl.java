@@ -6,14 +6,14 @@ import org.apache.ratis.server.leader.LeaderState.StepDownReason;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Access to the state of a leader. The public way to step down, a leadership transfer, is rejected by a leader that has
- * not committed the first entry of its term (read in 3.3.0; see ADR 55).
+ * Gives access to the package-private state of a Ratis leader. The public way to step down, a leadership transfer, is
+ * rejected by a leader that has not committed the first entry of its term (as of Ratis 3.3.0; see ADR 55).
  */
 public final class LeaderControl {
 
     private LeaderControl() {}
 
-    /** One appender for each follower; none unless the node is the leader. */
+    /** Returns one appender per follower, or none if the node is not the leader. */
     public static List<LogAppender> appenders(RaftServer.Division division) {
         return ((RaftServerImpl) division)
                 .getRole()
@@ -22,7 +22,7 @@ public final class LeaderControl {
                 .orElse(List.of());
     }
 
-    /** Makes the leader a follower that lets the others stand for election first. Does not wait for it. */
+    /** Makes the leader a follower that lets the others stand for election first. Returns without waiting. */
     public static void stepDown(RaftServer.Division division) {
         ((RaftServerImpl) division)
                 .getRole()

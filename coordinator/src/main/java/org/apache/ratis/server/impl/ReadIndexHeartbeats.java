@@ -14,14 +14,16 @@ import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a majority confirm, for each read, that the leader still leads: by answers to appends that were made after the read
- * began. Found before the class of the same name in Ratis 3.3.0, which believes what was confirmed for an earlier read of
- * the same commit index: a leader that stood still while another was elected answers from what it knew (ADR 16).
+ * Confirms for each read that the leader still has a majority, using replies to appends sent after the read began.
  * Thread-safe.
+ *
+ * <p>This class shadows the class of the same name in Ratis 3.3.0, which reuses the confirmation of an earlier read at
+ * the same commit index. With that class, a leader that was paused while another was elected serves stale reads (ADR
+ * 16).
  */
 public final class ReadIndexHeartbeats {
 
-    /** Of a read; callers wait for less. */
+    /** Maximum lifetime of a read. Callers time out earlier. */
     private static final long LONGEST_SECONDS = 60;
 
     private final List<AppendEntriesListener> waiting = new ArrayList<>();
@@ -29,10 +31,10 @@ public final class ReadIndexHeartbeats {
 
     ReadIndexHeartbeats() {}
 
-    /** Only this class has it: whoever calls it does not start with that of Ratis. */
+    /** Fails to link if the Ratis class was loaded instead of this one, so that the node does not start. */
     public static void requireEachReadConfirmed() {}
 
-    /** A read begins; never null, as nothing that is known already confirms it. */
+    /** Registers a new read. Never returns null, because no earlier confirmation is valid for it. */
     synchronized AppendEntriesListener addAppendEntriesListener(
             long commitIndex, Function<Long, AppendEntriesListener> constructor) {
         AppendEntriesListener added = constructor.apply(commitIndex);
@@ -44,7 +46,7 @@ public final class ReadIndexHeartbeats {
         return added;
     }
 
-    /** A follower has answered; what a majority has confirmed by now is readable. */
+    /** Handles a follower's reply, and completes the reads that a majority has now confirmed. */
     void onAppendEntriesReply(
             LogAppender appender, AppendEntriesReplyProto reply, Predicate<Predicate<RaftPeerId>> hasMajority) {
         takeConfirmed(appender, reply, hasMajority).forEach(AppendEntriesListener::confirmed);
@@ -65,7 +67,7 @@ public final class ReadIndexHeartbeats {
         return confirmed;
     }
 
-    /** The leader leads no more, or ends. */
+    /** Fails all reads, because the leader has stepped down or is stopping. */
     void failListeners(Exception reason) {
         takeAll(reason).forEach(listener -> listener.getFuture().completeExceptionally(reason));
     }
@@ -83,21 +85,21 @@ public final class ReadIndexHeartbeats {
     static final class AppendEntriesListener {
         private final long commitIndex;
         private final CompletableFuture<Long> future = new CompletableFuture<>();
-        /** By appender and not by follower: each counts its calls anew, and one may take the place of another. */
+        /** Keyed by appender, not by follower, because an appender may be replaced and each has its own call ids. */
         private final IdentityHashMap<LogAppender, Asked> asked = new IdentityHashMap<>();
 
-        /** Asks all followers at once. */
+        /** Sends a heartbeat to all followers immediately. */
         AppendEntriesListener(long commitIndex, Iterable<LogAppender> followers) {
             this.commitIndex = commitIndex;
             for (LogAppender follower : followers) {
                 asked.put(follower, new Asked(follower));
                 follower.triggerHeartbeat();
             }
-            // Whoever asked has long gone then.
+            // The caller has timed out long before this.
             var unused = future.orTimeout(LONGEST_SECONDS, TimeUnit.SECONDS);
         }
 
-        /** Ends with the commit index that may be read, or fails. */
+        /** Returns a future that completes with the commit index that may be read, or fails. */
         CompletableFuture<Long> getFuture() {
             return future;
         }
@@ -106,7 +108,7 @@ public final class ReadIndexHeartbeats {
             future.complete(commitIndex);
         }
 
-        /** Whether this confirms anything: only a success, of a call made since the read began. */
+        /** Records a reply, and returns whether it is a confirmation: a success of a call sent after the read began. */
         private boolean receive(LogAppender appender, AppendEntriesReplyProto reply) {
             if (!reply.getServerReply().getSuccess()) {
                 return false;
@@ -114,7 +116,7 @@ public final class ReadIndexHeartbeats {
             Asked follower = asked.computeIfAbsent(appender, Asked::new);
             long answered = reply.getServerReply().getCallId();
             if (appender.getCallIdComparator().compare(answered, follower.firstCall) < 0) {
-                // An append that was being made when the read began may have taken the place of the heartbeat.
+                // An append that was being built when the read began may have replaced the heartbeat.
                 appender.triggerHeartbeat();
                 return false;
             }
@@ -130,7 +132,7 @@ public final class ReadIndexHeartbeats {
     private static final class Asked {
         private final RaftPeerId peer;
 
-        /** The number of the next call when the read began, or when the appender was first met. */
+        /** The appender's next call id when the read began, or when the appender was first seen. */
         private final long firstCall;
 
         private boolean confirmed;
