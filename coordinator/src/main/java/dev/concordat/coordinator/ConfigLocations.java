@@ -5,7 +5,10 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Lets an option name a file such as {@code node.YAML}, which Spring would look for as {@code node.yaml}. */
+/**
+ * Lets a command-line option name a file such as {@code node.YAML}, which Spring would otherwise resolve as {@code
+ * node.yaml}.
+ */
 final class ConfigLocations {
 
     private static final Pattern OPTION =

@@ -10,10 +10,9 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.validation.autoconfigure.ValidationAutoConfiguration;
 
-/** Starts a coordinator node, or asks those that run if the first argument is a command. */
+/** Starts a coordinator node or, if the first argument is a command, runs that command against the running nodes. */
 @SpringBootApplication(
-        // Where components are; to look through the log's classes at each start would take as long as the rest of the
-        // search.
+        // Only the packages that have components: scanning the log's classes would double the scan time of each start.
         scanBasePackages = {
             "dev.concordat.coordinator.cluster",
             "dev.concordat.coordinator.config",
@@ -26,14 +25,17 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.rest",
             "dev.concordat.coordinator.web"
         },
-        // Nothing here is validated by annotations, and what would do it takes longest of all to be made.
+        // Nothing here uses Bean Validation, and the validator is the slowest bean to create.
         exclude = ValidationAutoConfiguration.class)
 public class CoordinatorApplication {
 
     private static final int COULD_NOT_START = 1;
     private static final Set<String> INFORMATIONAL = Set.of("--help", "-h", "--version", "-version", "-V");
 
-    /** Exit codes: 0 or 143 stopped in order, 1 could not start, 2 the log cannot be trusted (contract.md 5). Those of commands: {@link Shell}. */
+    /**
+     * Runs a node or a command. A node exits with 0 or 143 after a graceful shutdown, 1 if it could not start, and 2 if
+     * its log cannot be trusted (contract.md 5). See {@link Shell} for the exit codes of commands.
+     */
     public static void main(String[] arguments) {
         UnsafeWarning.given();
         if (isCommand(arguments)) {
@@ -48,7 +50,7 @@ public class CoordinatorApplication {
             System.err.println(refusal(stray));
             System.exit(COULD_NOT_START);
         }
-        // On a thread of its own Spring Boot would make things that are not needed.
+        // Spring Boot's background preinitializer would create objects that are not needed.
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         haveTwoCarriers();
         EscapedKeyValues.install();
@@ -56,14 +58,15 @@ public class CoordinatorApplication {
         try {
             SpringApplication.run(CoordinatorApplication.class, ConfigLocations.withHints(arguments));
         } catch (RuntimeException reported) {
-            // Said on stderr already; threads of a log that was opened must not keep the process.
+            // Already reported on stderr. Exit, so that the threads of an opened log do not keep the process alive.
             System.exit(COULD_NOT_START);
         }
     }
 
     /**
-     * Virtual threads are not preempted, and Java has one carrier for each processor. With only one, a call that goes through the whole
-     * state, as for a snapshot, would stop every commit until its end. Has to come before the first virtual thread.
+     * Ensures two carrier threads on a machine with one CPU. Virtual threads are not preempted, so with a single
+     * carrier a call that traverses the whole state, as for a snapshot, would block every commit until it ends. Must be
+     * called before the first virtual thread is created.
      */
     private static void haveTwoCarriers() {
         if (Runtime.getRuntime().availableProcessors() == 1) {
@@ -71,20 +74,27 @@ public class CoordinatorApplication {
         }
     }
 
-    /** Well spelt or not. Asked here, so that a node loads nothing of the commands. */
+    /**
+     * Whether the first argument is a command, even a misspelled one. Checked here so that a node loads no CLI classes.
+     */
     static boolean isCommand(String... arguments) {
         return arguments.length > 0
                 && (INFORMATIONAL.contains(arguments[0]) || (!arguments[0].isEmpty() && !arguments[0].startsWith("-")));
     }
 
-    /** A node takes options only: a command that is misspelt, or stands behind an option, must not start one. */
+    /**
+     * Returns the arguments that are not options. A node accepts only options: a command that is misspelled or follows
+     * an option must not start one.
+     */
     static List<String> strayWords(String... arguments) {
         return Arrays.stream(arguments)
                 .filter(word -> !word.isEmpty() && !word.startsWith("--"))
                 .toList();
     }
 
-    /** One paragraph; only the first word is repeated, and only if it is one. */
+    /**
+     * Builds a one-paragraph error message. It quotes only the first stray argument, and only if that is a plain word.
+     */
     static String refusal(List<String> stray) {
         String first = stray.getFirst();
         String word = first.matches("[A-Za-z0-9-]{1,32}") ? "'" + first + "' is" : "One of its arguments is";

@@ -2,12 +2,17 @@ package dev.concordat.coordinator;
 
 import java.nio.file.Path;
 
-/** Where the jar begins. Compiled for Java 17, so that an older Java than the one that is needed can still say so. */
+/**
+ * The jar's entry point. Compiled for Java 17, so that a JVM older than the required version can still report the
+ * problem.
+ */
 public final class Main {
 
     private Main() {}
 
-    /** As {@link CoordinatorApplication#main}, or exit code 1 and one paragraph. */
+    /**
+     * Delegates to {@link CoordinatorApplication#main}, or prints an explanation and exits with 1 if Java is too old.
+     */
     public static void main(String[] arguments) {
         int here = Runtime.version().feature();
         if (here < OlderJava.NEEDED) {

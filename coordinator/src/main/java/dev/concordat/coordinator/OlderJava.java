@@ -10,14 +10,16 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.stream.Stream;
 
-/** What to do where {@code java} is too old: mostly a newer one is on the machine, and Maven has found it. */
+/**
+ * Builds the error message for a {@code java} that is too old. Usually the machine has a newer JDK, which Maven found.
+ */
 final class OlderJava {
 
     static final int NEEDED = 25;
 
     private OlderJava() {}
 
-    /** Where systems and tools put their JDKs. */
+    /** Returns the directories where operating systems and tools install JDKs. */
     static List<Path> places(Path home) {
         return List.of(
                 Path.of("/usr/lib/jvm"),
@@ -26,7 +28,7 @@ final class OlderJava {
                 home.resolve(".jdks"));
     }
 
-    /** One paragraph; with a line to type where there is a Java to choose. */
+    /** Builds a one-paragraph message, with a command that selects a suitable JDK if one is installed. */
     static String complaint(int here, List<Path> places) {
         return "Concordat needs Java " + NEEDED + " or newer, and this is Java " + here + ". "
                 + places.stream()
@@ -49,7 +51,7 @@ final class OlderJava {
         }
     }
 
-    /** Of the Java in that directory; 0 if there is none. */
+    /** Returns the feature version of the JDK in the directory, or 0 if there is none. */
     private static int feature(Path java) {
         Properties release = new Properties();
         try (Reader reader = Files.newBufferedReader(java.resolve("release"))) {

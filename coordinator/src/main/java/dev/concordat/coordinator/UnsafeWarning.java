@@ -3,23 +3,25 @@ package dev.concordat.coordinator;
 import java.lang.reflect.Field;
 
 /**
- * Java warns in four lines of the first library that uses memory by {@code sun.misc.Unsafe}: here Protocol Buffers and Netty
- * inside Ratis, for which nobody who runs a node can do anything. They would stand before the one paragraph that says why a
- * node could not start, and between lines of a log that are JSON otherwise. {@code --sun-misc-unsafe-memory-access=allow} says
- * the same, but only a command line can, and a jar has none of its own.
+ * Suppresses the JVM's four-line warning about the first library that accesses memory through {@code sun.misc.Unsafe}.
+ * Here these are Protocol Buffers and Netty inside Ratis, so an operator cannot act on the warning. It would precede
+ * the paragraph that explains a failed start, and break up a log that is otherwise JSON.
+ *
+ * <p>{@code --sun-misc-unsafe-memory-access=allow} has the same effect, but only on the command line, which a jar
+ * cannot set.
  */
 final class UnsafeWarning {
 
     private UnsafeWarning() {}
 
-    /** Has Java take it for given. A Java that keeps this elsewhere warns, and that is all. */
+    /** Marks the warning as already printed. A JVM that stores the flag elsewhere just prints the warning. */
     static void given() {
         try {
             Field warned = Class.forName("sun.misc.Unsafe").getDeclaredField("memoryAccessWarned");
             warned.setAccessible(true);
             warned.setBoolean(null, true);
         } catch (ReflectiveOperationException | RuntimeException elsewhere) {
-            // Nothing depends on it.
+            // Harmless: the warning is printed.
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * The coordinator's entry point. Everything else lives in the packages below; ArchitectureTest keeps which of them may
- * know which.
+ * The coordinator's entry point. Everything else is in subpackages, whose dependencies {@code ArchitectureTest}
+ * enforces.
  */
 @NullMarked
 package dev.concordat.coordinator;

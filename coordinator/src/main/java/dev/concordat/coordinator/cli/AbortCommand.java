@@ -32,7 +32,7 @@ final class AbortCommand implements ShellCommand {
     @Option(names = "--reason", paramLabel = "TEXT", description = "for the transaction's timeline")
     private String reason = "aborted from the command line";
 
-    /** The result for programs. */
+    /** The JSON output. */
     record Document(List<Result> transactions) {}
 
     record Result(String transaction, boolean aborted, String detail) {}

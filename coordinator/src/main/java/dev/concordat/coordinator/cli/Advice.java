@@ -8,18 +8,18 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What a transaction waits for, and what to do about it. */
+/** Explains what a transaction is waiting for, and suggests the operator's next steps. */
 final class Advice {
 
-    /** Deadlines are judged by the log, a moment after they have passed. */
+    /** A grace period, because the log enforces a deadline shortly after it has passed. */
     private static final Duration GRACE = Duration.ofSeconds(10);
 
-    /** To be replaced by whoever copies the command; refused as it is. */
+    /** A placeholder that the user must replace in a copied command; it is rejected if unchanged. */
     static final String REASON = Words.REASON;
 
     private Advice() {}
 
-    /** Where it stands, in one sentence. */
+    /** Describes the transaction's state in one sentence. */
     static String meaning(TransactionView view) {
         long open = view.branches().stream().filter(Waiting::isOpen).count();
         String rest = open == 1 ? "1 branch has" : open + " branches have";

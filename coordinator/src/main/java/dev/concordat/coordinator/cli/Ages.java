@@ -3,10 +3,10 @@ package dev.concordat.coordinator.cli;
 import java.time.Duration;
 import java.time.Instant;
 
-/** Times as people at night want them: how long ago, in one unit. */
+/** Formats durations in a single unit, so that operators can read them quickly. */
 final class Ages {
 
-    /** From two of a unit on, the next smaller one says no more. */
+    /** A unit is used from two of it on, where the next smaller one adds little. */
     private static final int TWICE = 2;
 
     private Ages() {}

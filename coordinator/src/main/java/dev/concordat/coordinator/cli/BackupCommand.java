@@ -14,7 +14,7 @@ import java.nio.file.StandardOpenOption;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The coordinators' state as a file that can be restored. */
+/** Saves the coordinators' state to a file that can be restored. */
 @Command(
         name = "backup",
         description = {
@@ -31,7 +31,7 @@ final class BackupCommand implements ShellCommand {
     @Option(names = "--force", description = "overwrite an existing file")
     private boolean force;
 
-    /** The result for programs. */
+    /** The JSON output. */
     record Document(String file, long bytes) {}
 
     @Override
@@ -82,7 +82,7 @@ final class BackupCommand implements ShellCommand {
             return;
         }
         try {
-            // A link, unlike a move, never takes the place of a file that has come meanwhile.
+            // A link, unlike a move, never replaces a file that was created in the meantime.
             Files.createLink(target, part);
         } catch (FileAlreadyExistsException meanwhile) {
             throw taken();

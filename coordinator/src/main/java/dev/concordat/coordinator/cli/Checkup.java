@@ -8,14 +8,14 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** What is wrong, by what was seen from outside; each finding says what to do. */
+/** Derives findings from the externally visible state of a cluster. Each finding includes a next step. */
 final class Checkup {
 
-    /** From here on what waits is a warning, as for the audit. */
+    /** The wait after which a branch causes a warning, as in the audit. */
     private static final Duration LONG = Duration.ofSeconds(60);
 
     private static final Duration SILENT = Duration.ofSeconds(10);
-    /** Clocks are read to a second. */
+    /** The tolerated clock skew. Clocks are read with one-second precision. */
     private static final Duration APART = Duration.ofSeconds(5);
 
     private static final Duration REMEMBERED = Duration.ofDays(7);
@@ -25,7 +25,7 @@ final class Checkup {
 
     private Checkup() {}
 
-    /** Of the nodes alone. */
+    /** Returns the findings about the nodes. */
     static List<Finding> ofNodes(ClusterReading cluster, Instant now) {
         List<Finding> found = new ArrayList<>();
         if (cluster.leader() == null) {
@@ -79,7 +79,7 @@ final class Checkup {
         };
     }
 
-    /** Of what participants owe. */
+    /** Returns the findings about decisions that participants have not acknowledged. */
     static List<Finding> ofWaiting(List<Waiting> waiting, Instant now) {
         List<Finding> found = new ArrayList<>();
         for (Waiting one : waiting) {
@@ -109,7 +109,7 @@ final class Checkup {
         return number + " " + what + (number == 1 ? "" : what.endsWith("h") ? "es" : "s");
     }
 
-    /** Of the participants' instances. */
+    /** Returns the findings about the participants' instances. */
     static List<Finding> ofParticipants(List<ParticipantReading> participants, List<Waiting> waiting, Instant now) {
         List<Finding> found = new ArrayList<>();
         for (ParticipantReading one : participants) {
@@ -150,7 +150,7 @@ final class Checkup {
                         owed.oldest()));
     }
 
-    /** Of what only a thorough look shows. */
+    /** Returns the findings that need a thorough survey: clocks, disks, versions, restores and authentication. */
     static List<Finding> ofRest(ClusterReading cluster, Instant now) {
         List<Finding> found = new ArrayList<>();
         found.addAll(clocks(cluster.nodes()));

@@ -7,7 +7,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** The nodes. */
+/** Shows the cluster's nodes. */
 @Command(name = "cluster", description = "show the nodes: leader, availability, builds, disks, clocks")
 final class ClusterCommand implements ShellCommand {
 

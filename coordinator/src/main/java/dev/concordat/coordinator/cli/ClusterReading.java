@@ -7,12 +7,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is seen of a cluster from outside.
+ * The externally visible state of a cluster.
  *
  * @param leader null if none is known
- * @param lostUntil decisions of transactions created up to then may be lost by a restore; null if there was none
- * @param activeLevel feature level in force; 0 if not looked at
- * @param builds of the nodes, with the feature level that each supports
+ * @param lostUntil a restore may have lost the decisions of transactions created up to then; null if there was none
+ * @param activeLevel the active feature level; 0 if it was not read
+ * @param builds each node's version, with the feature level that it supports
  */
 record ClusterReading(
         @Nullable String leader,
@@ -27,6 +27,6 @@ record ClusterReading(
         builds = new TreeMap<>(builds);
     }
 
-    /** What a node runs. */
+    /** A node's version and supported feature level. */
     record Build(String build, int featureLevel) {}
 }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import picocli.CommandLine.Command;
 import tools.jackson.databind.JsonNode;
 
-/** Everything that can be seen from outside. */
+/** Runs all checks that are possible from outside the cluster. */
 @Command(
         name = "doctor",
         description = {
@@ -22,7 +22,7 @@ final class DoctorCommand implements ShellCommand {
             "This command does not read the participants' databases. To check them for partial"
                     + " commits, run the audit:";
 
-    /** The result for programs. */
+    /** The JSON output. */
     record Document(String verdict, List<Finding.Document> findings) {}
 
     @Override

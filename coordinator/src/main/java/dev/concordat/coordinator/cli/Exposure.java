@@ -5,7 +5,9 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who can reach what, as far as it can be seen from here. */
+/**
+ * Finds nodes that accept requests without a token or receive tokens unencrypted, as far as this machine can detect it.
+ */
 final class Exposure {
 
     private Exposure() {}

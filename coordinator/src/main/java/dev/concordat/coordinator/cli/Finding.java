@@ -9,9 +9,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Something that is wrong with a cluster, or worth knowing.
+ * A problem with a cluster, or a notable fact about it.
  *
- * @param subject node, participant or part of the cluster
+ * @param subject the affected node, participant or part of the cluster
  */
 record Finding(Severity severity, String subject, String text, Next next) {
 
@@ -35,7 +35,7 @@ record Finding(Severity severity, String subject, String text, Next next) {
                 + Paragraph.of(text, "  ") + next.text(invocation);
     }
 
-    /** The same for programs. */
+    /** The JSON form of a finding. */
     record Document(String severity, String subject, String text, String next, List<String> command) {}
 
     Document document() {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** A page of transactions. */
+/** Lists one page of transactions. */
 @Command(name = "list", description = "list transactions, newest first; all given criteria must match")
 final class ListCommand implements ShellCommand {
 

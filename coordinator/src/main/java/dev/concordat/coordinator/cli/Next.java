@@ -5,10 +5,10 @@ import dev.concordat.coordinator.cli.client.Paragraph;
 import java.util.List;
 
 /**
- * What to do next.
+ * A suggested next step for the operator.
  *
  * @param text a sentence
- * @param command of this jar to type then; empty if it takes none
+ * @param command the command of this jar to run; empty if none is needed
  */
 record Next(String text, List<String> command) {
 
@@ -24,7 +24,7 @@ record Next(String text, List<String> command) {
         return Paragraph.of(text, "  ") + (command.isEmpty() ? "" : "    " + invocation.of(command) + "\n");
     }
 
-    /** All of them, under a heading. */
+    /** Formats the steps under a heading. */
     static String texts(List<Next> steps, Invocation invocation) {
         StringBuilder text = new StringBuilder("\nNext:\n");
         steps.forEach(step -> text.append(step.text(invocation)));

@@ -5,16 +5,16 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is seen of one node.
+ * The externally visible state of one node.
  *
- * @param url where it was asked; null if it has not said where it can be reached
- * @param lastContactAt when it last answered the leader; null where the leader was not asked
- * @param silence why it did not answer; null if it did
- * @param condition in one word, as its health has it
- * @param detail the same for a person
- * @param clockAhead of this machine's, to a second; null if not known
- * @param diskFree bytes; null if not looked at
- * @param isOpen whether it answers those who show no token
+ * @param url the URL that was queried; null if the node has not announced one
+ * @param lastContactAt when it last responded to the leader; null if the leader was not queried
+ * @param silence why it did not respond; null if it did
+ * @param condition the one-word condition from its health endpoint
+ * @param detail the human-readable form of the condition
+ * @param clockAhead how far its clock is ahead of this machine's, to within a second; null if unknown
+ * @param diskFree free bytes; null if not read
+ * @param isOpen whether it serves requests without a token
  */
 record NodeReading(
         String node,
@@ -36,7 +36,7 @@ record NodeReading(
         return "ready".equals(condition);
     }
 
-    /** In one word. */
+    /** Returns the node's state in one word. */
     String state() {
         return answers() ? (condition == null ? "answers" : condition) : "DOWN";
     }

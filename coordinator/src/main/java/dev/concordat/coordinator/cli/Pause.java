@@ -3,7 +3,7 @@ package dev.concordat.coordinator.cli;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import java.time.Duration;
 
-/** Waits between two looks. */
+/** Sleeps between two checks. */
 final class Pause {
 
     private Pause() {}

@@ -8,7 +8,7 @@ import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Why arguments cannot be meant, in one line. What may be a secret is not repeated. */
+/** Formats a one-line error for invalid arguments, without repeating anything that may be a secret. */
 final class Refusals {
 
     private Refusals() {}

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.cli.audit.judgement.Verdict;
 import dev.concordat.coordinator.cli.client.Invocation;
 import java.util.List;
 
-/** What several commands print alike. */
+/** Formats the output that several commands share. */
 final class Report {
 
     private Report() {}

@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Gives up on a branch, with what the operator found. */
+/** Resolves a branch manually, with the outcome that the operator found. */
 @Command(
         name = "resolve",
         description = {
@@ -98,7 +98,7 @@ final class ResolveCommand implements ShellCommand {
         return Transactions.verdict(after);
     }
 
-    /** What it is to resolve a branch so. */
+    /** Describes the consequences of resolving the branch with this outcome. */
     static String meaning(TransactionView view, BranchView branch, String outcome) {
         String decision = String.valueOf(view.decision());
         boolean contradicts = !outcome.startsWith(decision);
@@ -118,7 +118,7 @@ final class ResolveCommand implements ShellCommand {
         }
     }
 
-    /** A script has nobody to ask. */
+    /** Prompts for confirmation, except in a script, which has no terminal. */
     private static boolean agrees(@Nullable Console console) {
         return console == null || !console.isTerminal() || "yes".equals(console.readLine("Type yes to go on: "));
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** Has all open branches told again, and waits for what comes of it. */
+/** Redelivers the decision to all open branches, and waits for the results. */
 @Command(
         name = "retry",
         description = {
@@ -48,7 +48,7 @@ final class RetryCommand implements ShellCommand {
         return view;
     }
 
-    /** Whether a branch is still being told. */
+    /** Whether a branch's redelivery is still in flight. */
     static boolean isUnderWay(TransactionView before, TransactionView now) {
         Map<String, Integer> attempts = new HashMap<>();
         before.branches().forEach(branch -> attempts.put(branch.branch(), branch.attempts()));

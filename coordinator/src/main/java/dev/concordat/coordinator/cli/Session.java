@@ -12,10 +12,10 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a command works with.
+ * The context in which a command runs.
  *
- * @param json whether one document is wanted instead of text
- * @param err for progress, and for what is said before something is done
+ * @param json whether to print one JSON document instead of text
+ * @param err for progress, and for notices before an action
  */
 record Session(
         Coordinators coordinators,
@@ -38,7 +38,7 @@ record Session(
         return clock.instant();
     }
 
-    /** Prints a result, in the form that is wanted. */
+    /** Prints a result in the requested format. */
     void print(Object document, Supplier<String> text) {
         out.print(json ? JSON.writeValueAsString(document) + "\n" : text.get());
         out.flush();

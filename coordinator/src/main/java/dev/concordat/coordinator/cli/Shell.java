@@ -22,7 +22,7 @@ import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 
-/** Finds out which command is meant, and runs it. */
+/** Parses the command line and runs the selected command. */
 public final class Shell {
 
     private static final int REFUSED = 1;
@@ -50,13 +50,13 @@ public final class Shell {
             })
     private static final class Root {}
 
-    /** Stands in the list of commands; its arguments are its own. */
+    /** A placeholder in the list of commands; the audit parses its own arguments. */
     @Command(
             name = Audit.COMMAND,
             description = "check for partial commits by comparing the participants' databases with the decisions")
     private static final class AuditEntry {}
 
-    /** As {@link AuditEntry}. */
+    /** A placeholder like {@link AuditEntry}. */
     @Command(
             name = Audit.LOST,
             description = "after a restore: list prepared branches whose decision was lost, the evidence, and the"
@@ -66,8 +66,9 @@ public final class Shell {
     /**
      * Runs a command.
      *
-     * @param arguments its name first
-     * @return exit code: 0 nothing is wrong, 3 something is broken, 4 somebody should look, 1 could not ask or refused
+     * @param arguments the command's name, followed by its arguments
+     * @return exit code: 0 nothing is wrong, 3 something is broken, 4 needs attention, 1 the request failed or was
+     *     rejected
      */
     public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         List<String> words = new ArrayList<>(arguments);
@@ -110,7 +111,7 @@ public final class Shell {
             err.println(name + ": " + failure.getMessage());
             return REFUSED;
         } catch (RuntimeException unforeseen) {
-            // Its message may hold what must not be printed.
+            // Its message may contain secrets, so it is not printed.
             err.println(name + ": Unexpected error (" + unforeseen.getClass().getName()
                     + "), which is a bug to report. Use the jar of the same version as the coordinators.");
             return REFUSED;

@@ -2,9 +2,9 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.judgement.Verdict;
 
-/** Something that an operator can have done. */
+/** A command that operators can run. */
 interface ShellCommand {
 
-    /** Does it, prints what came of it, and tells how bad that is. */
+    /** Runs the command, prints its result, and returns the verdict. */
     Verdict run(Session session);
 }

@@ -5,7 +5,7 @@ import dev.concordat.protocol.TransactionView;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** One transaction, and what to do about it. */
+/** Shows one transaction and the suggested next steps. */
 @Command(name = "show", description = "show one transaction: its branches, what it waits for, and what to do next")
 final class ShowCommand implements ShellCommand {
 

@@ -11,11 +11,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
-/** The one glance. */
+/** Shows a summary of the cluster and its in-doubt transactions. */
 @Command(name = "status", description = "show a summary: the leader, available nodes, what is in doubt, what to do")
 final class StatusCommand implements ShellCommand {
 
-    /** The result for programs. */
+    /** The JSON output. */
     record Document(
             String verdict,
             @Nullable String leader,
@@ -27,7 +27,7 @@ final class StatusCommand implements ShellCommand {
     @Override
     public Verdict run(Session session) {
         ClusterReading cluster = Survey.of(session.coordinators(), false);
-        // Without a leader nobody can say what is decided.
+        // Decisions cannot be read without a leader.
         TransactionReader.Listing owed = cluster.leader() == null
                 ? TransactionReader.Listing.NONE
                 : session.transactions().owed();

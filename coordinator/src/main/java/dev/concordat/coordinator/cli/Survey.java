@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Asks every node what it says of itself, at its address on the command line, or else where the cluster says that it is.
- * A node that keeps silent is part of the answer.
+ * Queries every node for its status, at its URL from the command line or else at the one that the cluster reports. A
+ * node that does not respond is included in the result.
  */
 final class Survey {
 
@@ -42,10 +42,10 @@ final class Survey {
     }
 
     /**
-     * Looks around.
+     * Surveys the cluster.
      *
-     * @param thorough also at disks, builds and who is let in
-     * @throws ClientFailure if no node says anything of the cluster
+     * @param thorough whether to also check disks, versions and authentication
+     * @throws ClientFailure if no node returns the cluster's status
      */
     static ClusterReading of(Coordinators coordinators, boolean thorough) {
         return new Survey(coordinators, thorough).read();
@@ -82,7 +82,7 @@ final class Survey {
                 levels.builds());
     }
 
-    /** The leader's, who alone knows when the others answered. */
+    /** Prefers the leader's view, because only the leader knows when the other nodes last responded. */
     private JsonNode best(List<JsonNode> views) {
         JsonNode known =
                 views.stream().filter(view -> view.has("leader")).findFirst().orElse(views.getFirst());
@@ -145,7 +145,7 @@ final class Survey {
         return line.find() ? (long) Double.parseDouble(line.group(1)) : null;
     }
 
-    /** What one node knows of all. */
+    /** The feature level and the versions of all nodes, as reported by one node. */
     private record Levels(int active, Map<String, ClusterReading.Build> builds) {
         static final Levels UNKNOWN = new Levels(0, Map.of());
     }
@@ -164,7 +164,7 @@ final class Survey {
                                         node.getValue().path("featureLevel").asInt(0))));
                 return new Levels(info.path("featureLevel").path("active").asInt(0), builds);
             } catch (IOException silent) {
-                // The next one knows as much.
+                // The next node has the same information.
             }
         }
         return Levels.UNKNOWN;

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Columns that are as wide as what stands in them. */
+/** Formats a text table whose columns are as wide as their content. */
 final class Table {
 
     private static final String RIGHT = ">";
@@ -17,7 +17,11 @@ final class Table {
     private final List<List<String>> rows = new ArrayList<>();
     private final List<Boolean> right;
 
-    /** @param headings those of columns with numbers begin with {@code >} */
+    /**
+     * Creates a table.
+     *
+     * @param headings the column headings; those of numeric columns begin with {@code >}
+     */
     Table(String... headings) {
         right = Arrays.stream(headings)
                 .map(heading -> heading.startsWith(RIGHT))

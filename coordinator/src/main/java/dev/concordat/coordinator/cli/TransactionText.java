@@ -10,7 +10,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
-/** One transaction for people. */
+/** Formats one transaction as human-readable text. */
 final class TransactionText {
 
     private TransactionText() {}

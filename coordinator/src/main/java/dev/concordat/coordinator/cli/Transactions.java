@@ -10,12 +10,16 @@ import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 import java.util.List;
 
-/** Transactions that are named on the command line. */
+/** Parses and looks up the transactions named on the command line. */
 final class Transactions {
 
     private Transactions() {}
 
-    /** @throws ClientFailure if it is none */
+    /**
+     * Parses a transaction id.
+     *
+     * @throws ClientFailure if it is malformed
+     */
     static TransactionId id(String text) {
         try {
             return TransactionId.parse(text);
@@ -27,12 +31,16 @@ final class Transactions {
         }
     }
 
-    /** @throws ClientFailure if no coordinator knows it */
+    /**
+     * Fetches a transaction.
+     *
+     * @throws ClientFailure if no coordinator knows it
+     */
     static TransactionView find(Session session, TransactionId id) {
         return known(session, id, session.transactions().transaction(id));
     }
 
-    /** The transaction in an answer, or why there is none, in words for an operator. */
+    /** Returns the transaction in a response, or throws a failure that explains to an operator why there is none. */
     static TransactionView known(Session session, TransactionId id, Answer answer) {
         if (!answer.isProblem()) {
             return TransactionReader.view(answer.body());
@@ -65,7 +73,7 @@ final class Transactions {
                         "The participants' databases show the outcome: " + ask);
     }
 
-    /** How bad it is that it stands so. */
+    /** Returns the verdict for the transaction's state. */
     static Verdict verdict(TransactionView view) {
         if (view.branches().stream().anyMatch(Waiting::isHazard)) {
             return Verdict.VIOLATIONS;

@@ -30,7 +30,11 @@ record Undecided(List<Transaction> transactions, List<String> unchecked) {
     private static final int OK = 200;
     private static final int SHOWN = 10;
 
-    /** @param status {@code unknown}, {@code active} or {@code lost} */
+    /**
+     * An undecided transaction.
+     *
+     * @param status {@code unknown}, {@code active} or {@code lost}
+     */
     record Transaction(String transaction, String status, Instant createdAt, List<Branch> branches) {
 
         boolean isLost() {

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** The only command that asks nobody: it is for before the start. */
+/** Unpacks the jar before a node is started. It is the only command that does not contact the cluster. */
 @Command(
         name = Unpack.COMMAND,
         description = {
@@ -23,7 +23,7 @@ final class UnpackCommand implements ShellCommand {
     @Option(names = "--demo", description = "for short runs: no C2 compiler, so no warm-up but less throughput")
     private boolean demo;
 
-    /** The result for programs. */
+    /** The JSON output. */
     record Document(String start) {}
 
     @Override

@@ -11,12 +11,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one participant has not acknowledged of what is decided.
+ * Summarizes the decisions that one participant has not acknowledged.
  *
- * @param hazards how many of the branches wait for an operator
- * @param since when the oldest of them was decided
- * @param oldest transaction, a hazard's if there is one
- * @param lastError of the oldest one that has any
+ * @param hazards how many of the branches have a heuristic outcome and wait for an operator
+ * @param since the decision time of the oldest branch
+ * @param oldest the oldest transaction, preferring one with a hazard
+ * @param lastError the error of the oldest branch that has one
  */
 record Waiting(
         String participant,
@@ -31,7 +31,7 @@ record Waiting(
             .reversed()
             .thenComparing(Waiting::since);
 
-    /** Whether it has to be told of the branch. */
+    /** Whether the branch has yet to acknowledge a decision. */
     static boolean isOpen(BranchView branch) {
         return isHazard(branch)
                 || branch.state().equals("prepared")
@@ -42,7 +42,7 @@ record Waiting(
         return branch.state().equals("hazard");
     }
 
-    /** Of each participant that something waits for, the worst first. */
+    /** Returns a summary for each participant with open branches, worst first. */
     static List<Waiting> of(List<TransactionView> decided) {
         SortedMap<String, Waiting> found = new TreeMap<>();
         decided.stream().sorted(Comparator.comparing(Waiting::decidedAt)).forEach(view -> view.branches().stream()
@@ -65,7 +65,7 @@ record Waiting(
                 branch.lastError());
     }
 
-    /** With one that was decided later. */
+    /** Merges this summary with one that was decided later. */
     private Waiting and(Waiting later) {
         return new Waiting(
                 participant,

@@ -1,6 +1,6 @@
 /**
- * The operator's commands of this jar: they look at a running cluster, say what is wrong with it and what to do next, and
- * do the few things that are safe. What is judged and written is pure; {@code Survey} and the commands ask.
+ * The jar's operator commands. They inspect a running cluster, report problems with next steps, and perform a few safe
+ * actions. Evaluation and formatting are pure; {@code Survey} and the commands send the requests.
  */
 @NullMarked
 package dev.concordat.coordinator.cli;

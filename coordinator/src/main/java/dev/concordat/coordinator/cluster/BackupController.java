@@ -26,7 +26,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBody;
 
-/** Backs the cluster up: the replicated state at one moment, from any node, while entries go on being applied. */
+/**
+ * Serves backups: a point-in-time copy of the replicated state, from any node, while entries continue to be applied.
+ */
 @RestController
 @Tag(name = "Operators")
 final class BackupController {

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.cluster;
 import dev.concordat.coordinator.CoordinatorApplication;
 import org.jspecify.annotations.Nullable;
 
-/** The version of this build, for people: as the jar's manifest says it. */
+/** Provides the human-readable version of this build, from the jar's manifest. */
 final class Build {
 
     private static final String UNKNOWN = "unknown";

@@ -22,7 +22,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Shows the cluster, and what operators can do to it. */
+/** Serves the cluster's status and the operators' cluster administration requests. */
 @RestController
 @RequestMapping("/v1/cluster")
 @Tag(name = "Operators")
@@ -48,7 +48,11 @@ final class ClusterController {
         return ClusterView.of(log.status(), urls, log.applied().table().lostUntil());
     }
 
-    /** @param snapshotIndex last entry contained in the newest snapshot */
+    /**
+     * The response to a snapshot request.
+     *
+     * @param snapshotIndex last entry contained in the newest snapshot
+     */
     record SnapshotView(long snapshotIndex) {}
 
     @PostMapping("/snapshots")

@@ -1,14 +1,14 @@
 package dev.concordat.coordinator.cluster;
 
 /**
- * Which cluster this is.
+ * Identifies the cluster.
  *
- * @param cluster part of the names of prepared transactions, and thus kept by a restore
- * @param generation one more after each restore; keeps the log of the new cluster apart from that of the lost one
+ * @param cluster part of the names of prepared transactions, so a restore keeps it
+ * @param generation incremented by each restore; separates the log of the new cluster from that of the lost one
  */
 public record ClusterName(String cluster, int generation) {
 
-    /** Under which the log is known: in the first generation the cluster's own name. */
+    /** Returns the name of the log, which in the first generation is the cluster's name. */
     public String ofLog() {
         return generation == 1 ? cluster : cluster + "/" + generation;
     }

@@ -23,12 +23,12 @@ record ClusterView(
         @Nullable Instant lostUntil) {
 
     /**
-     * A node.
+     * A cluster member.
      *
      * @param role {@code leader}, {@code follower} or {@code standby}
-     * @param url where clients reach it; absent while it has not said so
-     * @param matchIndex last entry known to be in its log; only the leader knows
-     * @param lastContactAt when it last answered; only the leader knows
+     * @param url its URL for clients; absent until it has been announced
+     * @param matchIndex last entry known to be in its log; known only on the leader
+     * @param lastContactAt when it last responded; known only on the leader
      */
     record MemberView(
             String node,

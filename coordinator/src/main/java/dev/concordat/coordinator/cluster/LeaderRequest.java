@@ -1,4 +1,4 @@
 package dev.concordat.coordinator.cluster;
 
-/** Body of the call that hands leadership over. */
+/** The body of a request to transfer leadership. */
 public record LeaderRequest(String node) {}

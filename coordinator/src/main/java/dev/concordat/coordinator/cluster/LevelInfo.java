@@ -10,7 +10,7 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.stereotype.Component;
 
-/** Tells operators, at {@code /actuator/info}, which builds and feature levels the nodes have. */
+/** Publishes the nodes' versions and feature levels at {@code /actuator/info}. */
 @Component
 final class LevelInfo implements InfoContributor {
 

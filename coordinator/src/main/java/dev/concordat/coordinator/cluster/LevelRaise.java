@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Raises the feature level of the cluster once every member has said that its build supports a higher one. */
+/** Raises the cluster's feature level once every member has announced that it supports a higher one. */
 @Component
 final class LevelRaise {
 
@@ -23,7 +23,7 @@ final class LevelRaise {
         this.coordinator = coordinator;
     }
 
-    /** Looks once, if this node leads. Standby nodes count too: they read the same log. */
+    /** Checks once, and only on the leader. Standby nodes count too, because they read the same log. */
     void ifAllCanFollow() {
         LogStatus status = log.status();
         if (!status.ready()) {

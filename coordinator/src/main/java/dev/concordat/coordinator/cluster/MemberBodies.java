@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.function.Function;
 import org.springframework.stereotype.Component;
 
-/** How the request bodies of the cluster's calls are read. */
+/** Parses the bodies of cluster administration requests. */
 @Component
 final class MemberBodies implements BodyReaders {
 

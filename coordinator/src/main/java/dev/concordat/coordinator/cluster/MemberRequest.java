@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.cluster;
 
 /**
- * Body of the call that seats a node.
+ * The body of a request to add a node or change its role.
  *
- * @param raftAddress host:port of its log
- * @param url how clients reach it
+ * @param raftAddress host:port of its Raft server
+ * @param url its URL for clients
  * @param role {@code voter} or {@code standby}
  */
 public record MemberRequest(String raftAddress, String url, String role) {

@@ -9,8 +9,8 @@ import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
 /**
- * Changes the members together with what the directory says of them. Every method returns once this node has seen the
- * change, and otherwise ends with a problem.
+ * Changes the cluster membership together with the members' entries in the replicated state. Every method returns once
+ * the change is visible on this node, or else throws a problem.
  */
 @Component
 final class Members {
@@ -37,7 +37,7 @@ final class Members {
                 .log("Member has the requested role");
     }
 
-    /** Asked after the node was found absent: whoever removes a node bars it first. */
+    /** Rejects a removed node. Called after the node was found absent, because a removal bars the node first. */
     private void refuseRemoved(String node) {
         if (urls.isBarred(node)) {
             throw Problem.MEMBERSHIP_CONFLICT.because(
@@ -49,7 +49,7 @@ final class Members {
 
     void remove(String node) {
         MembershipChange removed = membership.remove(node, () -> urls.bar(node));
-        // An earlier call may have come so far and no further.
+        // An earlier request may have removed the member and failed before deleting its URL.
         boolean halfDone = removed instanceof MembershipChange.NotMember && urls.of(node) != null;
         done(node, halfDone ? new MembershipChange.Done(false) : removed);
         urls.forget(node);

@@ -5,11 +5,11 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How clients reach this node.
+ * The address at which clients reach this node.
  *
- * @param url as configured, or null if it follows from where the web server listens
- * @param host on which the web server listens
- * @param tls whether it speaks https there
+ * @param url the configured URL, or null to derive it from the web server's address
+ * @param host the host on which the web server listens
+ * @param tls whether the web server uses HTTPS
  */
 public record NodeAddress(String node, @Nullable String url, String host, boolean tls) {
 
@@ -17,7 +17,7 @@ public record NodeAddress(String node, @Nullable String url, String host, boolea
         return url == null ? (tls ? "https://" : "http://") + inUrl() + ":" + port : url;
     }
 
-    /** The hosts by which clients may call it. */
+    /** Returns the host names that clients may use for this node. */
     public List<String> hosts() {
         return url == null ? List.of(inUrl()) : List.of(inUrl(), URI.create(url).getHost());
     }

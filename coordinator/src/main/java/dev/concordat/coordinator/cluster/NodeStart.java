@@ -18,8 +18,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * Keeps this node known to the others from when it can be reached until it stops, and the cluster's feature level as
- * high as all of them support.
+ * Keeps this node announced to the cluster from when its web server listens until it stops, and keeps the cluster's
+ * feature level at the highest that all members support.
  */
 @Component
 final class NodeStart implements DisposableBean {
@@ -27,7 +27,7 @@ final class NodeStart implements DisposableBean {
     private static final Logger LOGGER = LoggerFactory.getLogger(NodeStart.class);
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** Services that start with the cluster cannot poll before the level is raised. */
+    /** Shorter, because services that start with the cluster cannot poll until the level is raised. */
     private static final Duration PERIOD_UNTIL_RAISED = Duration.ofMillis(200);
 
     private final NodeAddress address;
@@ -52,11 +52,11 @@ final class NodeStart implements DisposableBean {
         }
     }
 
-    /** One round, and the pause after it, whatever came of it. */
+    /** Runs one iteration and then sleeps, whether or not it succeeded. */
     void keep(ClusterNode self) throws InterruptedException {
         Duration pause = PERIOD;
         try {
-            // Not a member (any more): then the others need not know, and may have been told to forget.
+            // A non-member must not announce itself: it is not needed, and a removal may have deleted its entry.
             if (isMember(self.node())) {
                 urls.announce(self);
             }

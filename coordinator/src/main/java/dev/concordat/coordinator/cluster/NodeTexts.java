@@ -6,7 +6,9 @@ import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The texts that name a node and where it is. Each throws {@link IllegalArgumentException} with what is wrong. */
+/**
+ * Validates node names and addresses. Invalid text causes an {@link IllegalArgumentException} that explains the error.
+ */
 public final class NodeTexts {
 
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
@@ -17,9 +19,9 @@ public final class NodeTexts {
     private NodeTexts() {}
 
     /**
-     * A node named in a path.
+     * Validates a node name from a request path.
      *
-     * @throws ProblemException if it cannot be a name
+     * @throws ProblemException if it is not a valid name
      */
     public static String inPath(String node) {
         return Identifiers.valid("the node in the path", node, NodeTexts::name);

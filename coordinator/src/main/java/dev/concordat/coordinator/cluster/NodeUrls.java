@@ -12,17 +12,17 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Where clients reach the nodes, and what their builds support. A node knows the others by their place in the log only,
- * so each one writes these into the replicated state. Safe for use by many threads; what writes blocks, and throws what
- * {@link Coordinator} says.
+ * Stores each node's client URL and supported feature level in the replicated state, because the log knows the other
+ * nodes only by their Raft addresses. Thread-safe. Methods that write block, and throw the exceptions documented in
+ * {@link Coordinator}.
  */
 @Component
 final class NodeUrls {
 
-    /** Long enough to stand for ever. */
+    /** A lease duration that is effectively permanent. */
     private static final Duration FOR_GOOD = Duration.ofDays(36_500);
 
-    /** Stands where instances have their address. */
+    /** The placeholder for an instance's URL in the directory entry of a removed node. */
     private static final String BARRED = "removed";
 
     private final Coordinator coordinator;
@@ -31,23 +31,23 @@ final class NodeUrls {
         this.coordinator = coordinator;
     }
 
-    /** The address under which the node has made itself known, or null if it has not. */
+    /** Returns the URL announced for the node, or null if there is none. */
     @Nullable
     String of(String node) {
         ClusterNode known = coordinator.applied().nodes().find(node);
         return known == null ? null : known.url();
     }
 
-    /** Makes this node known, unless it is already with just this. */
+    /** Announces this node, unless the state already has exactly this entry. */
     void announce(ClusterNode self) {
-        // Its own state first, at once; only where that differs one that is certain to be recent.
+        // Check the local state first, which is immediate. Read an up-to-date state only if that differs.
         if (!self.equals(coordinator.applied().nodes().find(self.node()))
                 && !self.equals(coordinator.read().nodes().find(self.node()))) {
             coordinator.announce(self);
         }
     }
 
-    /** Writes the address of another node, as long as that says nothing of itself; keeps what its build supports. */
+    /** Stores another node's URL until that node announces itself, and keeps its feature level and version. */
     void set(String node, String url) {
         CoordinatorState state = coordinator.read();
         ClusterNode known = state.nodes().find(node);
@@ -59,7 +59,7 @@ final class NodeUrls {
         }
     }
 
-    /** Notes that the node is removed and must not come back. */
+    /** Records that the node is removed and must not rejoin. */
     void bar(String node) {
         if (!isBarred(node)
                 && !(coordinator.register(new Command.Register(ReservedNames.REMOVED_NODES, node, BARRED, FOR_GOOD))
@@ -71,12 +71,12 @@ final class NodeUrls {
         }
     }
 
-    /** Whether the node is noted so in a recent state. */
+    /** Whether an up-to-date state records the node as removed. */
     boolean isBarred(String node) {
         return coordinator.read().directory().find(ReservedNames.REMOVED_NODES, node) != null;
     }
 
-    /** Drops what a node said that has left the cluster for good. */
+    /** Deletes the announcement of a node that has left the cluster permanently. */
     void forget(String node) {
         coordinator.forgetNode(node);
     }

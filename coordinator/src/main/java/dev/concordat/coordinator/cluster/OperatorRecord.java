@@ -9,7 +9,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Leaves word in the log of what operators want done to the cluster: before it is done, so that nothing is missing there. */
+/**
+ * Records operators' cluster actions in the replicated log. An action is recorded before it runs, so none is missing.
+ */
 @Component
 final class OperatorRecord {
 
@@ -20,11 +22,11 @@ final class OperatorRecord {
     }
 
     /**
-     * Writes it down.
+     * Records an action.
      *
-     * @param node to which it is done; null for the cluster as a whole
-     * @param reason in the operator's words, as the query has it
-     * @throws dev.concordat.coordinator.web.ProblemException if the caller is no operator, or the reason no text
+     * @param node the target node, or null for the whole cluster
+     * @param reason the operator's reason, as given in the query string
+     * @throws dev.concordat.coordinator.web.ProblemException if the caller is not an operator or the reason is invalid
      */
     void note(HttpServletRequest request, String action, @Nullable String node, @Nullable String reason) {
         String operator = Callers.operator(request).name();

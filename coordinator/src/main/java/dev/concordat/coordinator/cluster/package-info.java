@@ -1,4 +1,4 @@
-/** What operators see of the cluster, and what they can do to it. Knows the log by its port only. */
+/** The cluster status and administration API for operators. It accesses the log only through the log's interfaces. */
 @NullMarked
 package dev.concordat.coordinator.cluster;
 

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Checks {@code concordat.security}. Every fault is a {@link ConfigurationFault}, and has no token in it. */
+/** Validates {@code concordat.security}. Every error is a {@link ConfigurationFault} that contains no token. */
 final class AccessSettings {
 
     private static final int SHORTEST_TOKEN = 8;
@@ -25,7 +25,11 @@ final class AccessSettings {
         this.security = security;
     }
 
-    /** @param knowsClients whether callers are asked for certificates */
+    /**
+     * Builds the access rules.
+     *
+     * @param knowsClients whether the server requests client certificates
+     */
     AccessRules rules(boolean knowsClients) {
         List<Bearers> named = new ArrayList<>();
         if (security.tokenFile() != null) {
@@ -42,7 +46,7 @@ final class AccessSettings {
                 certificates(knowsClients));
     }
 
-    /** Shown to participants; null if none is. */
+    /** Returns the source of the token that is sent to participants; null if none is configured. */
     @Nullable
     Supplier<String> participantToken() {
         String property = "concordat.security.participant-token";

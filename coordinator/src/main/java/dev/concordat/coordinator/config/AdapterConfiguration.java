@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Hands the adapters what they need of the settings and of each other. */
+/** Provides the adapters with their settings and their dependencies on each other. */
 @Configuration(proxyBeanMethods = false)
 class AdapterConfiguration {
 

@@ -7,7 +7,7 @@ import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** The last resort: whatever kept the node from starting is said in one sentence, its trace at DEBUG. */
+/** The fallback failure analyzer. It reports any startup failure in one sentence and logs the stack trace at DEBUG. */
 @Order(Ordered.LOWEST_PRECEDENCE)
 final class AnyFaultAnalyzer implements FailureAnalyzer {
 

@@ -1,14 +1,19 @@
 package dev.concordat.coordinator.config;
 
-/** Why the node cannot start with its configuration; the message is one paragraph that names property and remedy. */
+/**
+ * Thrown when the configuration prevents the node from starting. The message is one paragraph that names the property
+ * and the fix.
+ */
 public final class ConfigurationFault extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
     /**
-     * @param property as a user writes it
-     * @param problem what is wrong, a clause
-     * @param remedy what to do, a clause
+     * Creates the exception.
+     *
+     * @param property the property name as a user writes it
+     * @param problem a clause that states what is wrong
+     * @param remedy a clause that states the fix
      */
     public ConfigurationFault(String property, String problem, String remedy) {
         super(property + ": " + problem + ". " + remedy + ".");

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import org.jspecify.annotations.Nullable;
 
-/** This process's hold on its data directory; two nodes on one directory would destroy each other's log. */
+/** This process's exclusive lock on its data directory. Two nodes in one directory would corrupt each other's log. */
 final class DataDirectory implements AutoCloseable {
 
     private static final String PROPERTY = "concordat.data-dir";
@@ -24,9 +24,9 @@ final class DataDirectory implements AutoCloseable {
     }
 
     /**
-     * Makes the directory where it is missing, and holds it until {@link #close}.
+     * Creates the directory if it is missing, and locks it until {@link #close}.
      *
-     * @throws ConfigurationFault if it cannot be written, or another process holds it
+     * @throws ConfigurationFault if it is not writable, or another process has locked it
      */
     static DataDirectory hold(Path path) {
         try {
@@ -61,7 +61,7 @@ final class DataDirectory implements AutoCloseable {
         return path;
     }
 
-    /** Closing the file gives the lock back; the file stays, for removing it would open a race. */
+    /** Releases the lock by closing the file. The file is kept, because deleting it would cause a race. */
     @Override
     public void close() throws IOException {
         lockFile.close();

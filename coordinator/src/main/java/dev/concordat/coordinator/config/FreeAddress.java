@@ -8,12 +8,19 @@ import java.net.ServerSocket;
 import org.springframework.boot.web.server.PortInUseException;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 
-/** Looks whether a node can listen, before {@link RatisLog} is opened: a node that cannot start shall not join an election. */
+/**
+ * Checks that the node can bind its ports before {@link RatisLog} is opened, so that a node that cannot start does not
+ * join an election.
+ */
 final class FreeAddress {
 
     private FreeAddress() {}
 
-    /** @throws ConfigurationFault if nothing can listen there */
+    /**
+     * Checks the Raft address.
+     *
+     * @throws ConfigurationFault if it cannot be bound
+     */
     static void check(RaftOptions.Member self) {
         OwnName.ofThisMachine().await(self.host());
         try (ServerSocket socket = new ServerSocket()) {
@@ -29,9 +36,9 @@ final class FreeAddress {
     }
 
     /**
-     * The same for the API. Whatever else may keep it from listening, the server itself will say.
+     * Checks the API port. The web server reports any other binding failure itself.
      *
-     * @throws PortInUseException if somebody listens there
+     * @throws PortInUseException if the port is in use
      */
     static void check(ServerProperties server) {
         Integer port = server.getPort();

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Checks where the history shall be. Its address is never repeated, as it may hold a password. */
+/** Validates the history settings. Messages never include the URL, which may contain a password. */
 final class HistoryAddress {
 
     private static final Duration SHORTEST = Duration.ofSeconds(1);

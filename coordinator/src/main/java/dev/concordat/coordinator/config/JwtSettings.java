@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Checks {@code concordat.security.jwt}: all of it that has no default, or nothing. */
+/** Validates {@code concordat.security.jwt}. Its properties without a default must be either all set or all unset. */
 final class JwtSettings {
 
     private static final String PREFIX = "concordat.security.jwt.";
@@ -18,7 +18,7 @@ final class JwtSettings {
         this.jwt = jwt;
     }
 
-    /** Null where JWTs are off. */
+    /** Returns the JWT verifier, or null if JWTs are not configured. */
     @Nullable
     JwtBearers bearers() {
         if (jwt.issuer() == null && jwt.jwkSetUri() == null && jwt.audience() == null) {
@@ -47,7 +47,7 @@ final class JwtSettings {
         return value;
     }
 
-    /** Whoever can change the keys on their way can make tokens. */
+    /** Requires HTTPS except on loopback, because an attacker who can change the keys in transit can forge tokens. */
     private static URI keyAddress(String text) {
         try {
             URI address = URI.create(text);

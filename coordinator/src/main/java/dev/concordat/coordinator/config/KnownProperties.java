@@ -24,7 +24,9 @@ final class KnownProperties {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(KnownProperties.class);
 
-    /** Properties of Spring that this product's pages name: what is nearly one of these is taken for a slip. */
+    /**
+     * The Spring properties that this product's documentation mentions. A key close to one of them counts as a typo.
+     */
     private static final List<String> DOCUMENTED = List.of(
             "server.port",
             "server.address",
@@ -37,15 +39,15 @@ final class KnownProperties {
             "spring.ssl.bundle.pem.*.keystore.private-key-password",
             "spring.ssl.bundle.pem.*.truststore.certificate");
 
-    /** Which part of a bundle's property is the bundle's name, as the user chose it. */
+    /** The index of the user-chosen bundle name in the name of an SSL bundle property. */
     private static final int BUNDLE = 4;
 
     private static final int BUNDLE_PARTS = 6;
 
-    /** Characters that a slip differs by. */
+    /** The maximum edit distance of a typo. */
     private static final int SLIP = 2;
 
-    /** The options that a node has: the properties of Concordat and of the libraries that it contains. */
+    /** Matches the valid options: the properties of Concordat and of the libraries that it contains. */
     private static final Pattern OPTION =
             Pattern.compile("(?i)debug|trace|(concordat|server|spring|management|logging|springdoc|info)\\..+");
 
@@ -88,7 +90,7 @@ final class KnownProperties {
                 && DOCUMENTED.stream().anyMatch(documented -> EditDistance.between(documented, name) <= SLIP);
     }
 
-    /** With a star where a bundle has its own name. */
+    /** Returns the property name with {@code *} in place of the bundle name. */
     private static String general(ConfigurationPropertyName name) {
         if (name.getNumberOfElements() < BUNDLE_PARTS) {
             return name.toString();

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The feature level that this node has seen in force, beside its log: an older build is refused at its start, not in the
- * middle of replaying. Only a courtesy, so nothing depends on the file: entries and snapshots carry their level, and a
- * node that meets one too high stops.
+ * Stores the last active feature level in a file next to the log, so that an older version is rejected at startup and
+ * not in the middle of the replay. Correctness does not depend on the file: entries and snapshots carry their level,
+ * and a node stops at one that is too high.
  */
 final class LevelFile implements LogObserver {
 
@@ -35,9 +35,9 @@ final class LevelFile implements LogObserver {
     }
 
     /**
-     * Refuses to go on if the cluster has left this build behind.
+     * Checks that this version supports the stored feature level.
      *
-     * @throws dev.concordat.coordinator.log.NewerLevelException if so
+     * @throws dev.concordat.coordinator.log.NewerLevelException if it does not
      */
     void check() {
         try {

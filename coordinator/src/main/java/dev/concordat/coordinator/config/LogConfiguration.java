@@ -21,7 +21,7 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Opens this node's log. Its listeners may subscribe later: the feed tells them what they missed. */
+/** Opens this node's log. Listeners may subscribe later, because the feed brings them up to date. */
 @Configuration(proxyBeanMethods = false)
 class LogConfiguration {
 
@@ -83,7 +83,7 @@ class LogConfiguration {
         return new OpenedLog(RatisLog.open(options, observers, vitals, Halt.process()));
     }
 
-    /** The log with every port that it has. */
+    /** Holds the open log, from which the beans for its interfaces are derived. */
     record OpenedLog(RatisLog log) implements AutoCloseable {
         @Override
         public void close() {

@@ -4,14 +4,14 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 
-/** Tells whether only this machine can reach an address. */
+/** Determines whether an address is reachable only from this machine. */
 @FunctionalInterface
 interface Loopback {
 
-    /** Whether every address that the name stands for is a loopback address; an unknown name is not. */
+    /** Whether the name resolves only to loopback addresses; false for an unknown name. */
     boolean isLoopback(String host);
 
-    /** Asks the resolver of this machine. */
+    /** Returns an implementation that uses this machine's resolver. */
     static Loopback ofThisMachine() {
         return host -> {
             try {

@@ -8,7 +8,7 @@ import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 import org.springframework.stereotype.Component;
 
-/** The certificates that the settings name. */
+/** Opens the SSL bundles that the properties name. */
 @Component
 final class NamedBundles {
 
@@ -27,7 +27,7 @@ final class NamedBundles {
         LiveBundle open(String name) throws BundleFault;
     }
 
-    /** Between nodes; null if they speak in the clear. */
+    /** Returns the bundle for connections between nodes; null if they are unencrypted. */
     @Nullable
     LiveBundle members() {
         ConcordatProperties.Raft raft = properties.raft();
@@ -37,7 +37,7 @@ final class NamedBundles {
                 name -> LiveBundle.ofMembers(bundles, name, raft.certificateName()));
     }
 
-    /** For callbacks; null if participants see no certificate. */
+    /** Returns the bundle for callbacks; null if none is configured. */
     @Nullable
     LiveBundle callbacks() {
         return open(
@@ -46,7 +46,10 @@ final class NamedBundles {
                 name -> LiveBundle.ofClient(bundles, name));
     }
 
-    /** The web server follows its bundle by itself. The result says whether it knows clients by certificates. */
+    /**
+     * Validates the web server's bundle, which the server reloads itself, and returns whether it requests client
+     * certificates.
+     */
     boolean checkServer() {
         @Nullable Ssl ssl = server.getSsl();
         if (ssl != null && ssl.isEnabled()) {
@@ -62,7 +65,7 @@ final class NamedBundles {
         return knowsClients(ssl);
     }
 
-    /** Whether whoever calls the API is asked for a certificate. */
+    /** Whether the API requests client certificates. */
     static boolean knowsClients(@Nullable Ssl ssl) {
         return ssl != null
                 && ssl.isEnabled()

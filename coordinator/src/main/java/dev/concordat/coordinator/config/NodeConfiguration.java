@@ -20,7 +20,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
-/** Checks the properties once and hands each adapter its part of them. */
+/** Validates the properties once and provides each adapter with its part of them. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(ConcordatProperties.class)
 class NodeConfiguration {

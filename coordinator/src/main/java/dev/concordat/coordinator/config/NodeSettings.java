@@ -12,12 +12,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node runs with: the properties, checked and made complete.
+ * A node's effective settings: the validated properties, with defaults applied.
  *
- * @param minFreeBytes free space below which nothing new is begun
- * @param url how clients reach this node; null if it follows from the port that the web server gets
+ * @param minFreeBytes free disk space below which new transactions are rejected
+ * @param url this node's URL for clients; null to derive it from the web server's port
  * @param joins whether the node is to be added to a running cluster
- * @param participantToken sent to participants, a secret
+ * @param participantToken the secret token sent to participants
  */
 record NodeSettings(
         String node,

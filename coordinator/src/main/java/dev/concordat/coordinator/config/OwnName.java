@@ -20,7 +20,7 @@ final class OwnName {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Logger LOGGER = LoggerFactory.getLogger(OwnName.class);
 
-    /** Lets time pass. */
+    /** Pauses the calling thread. */
     interface Sleeper {
         void sleep(Duration time) throws InterruptedException;
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads who takes part in the log. */
+/** Reads the Raft members from the properties. */
 final class RaftMembers {
 
     private static final String MEMBERS = "concordat.raft.members";
@@ -31,7 +31,11 @@ final class RaftMembers {
         this.loopback = loopback;
     }
 
-    /** @param joins whether the node is to be added to the cluster of these members, of which it is none */
+    /**
+     * This node's id and the configured members.
+     *
+     * @param joins whether the node is not a member yet and is to be added to a running cluster
+     */
     record Found(String node, List<RaftOptions.Member> members, boolean joins) {}
 
     Found read() {
@@ -53,7 +57,7 @@ final class RaftMembers {
         return found;
     }
 
-    /** A cluster of one: nobody else has to find its port, so any free one will do. */
+    /** Configures a single-node cluster. No other node connects to its port, so any free one works. */
     private Found alone() {
         String node = properties.nodeId() == null ? FIRST_NODE : SettingsReader.name(NODE, properties.nodeId());
         String address = properties.raft().address();
@@ -108,7 +112,7 @@ final class RaftMembers {
         return new Found(node, members, false);
     }
 
-    /** It need not know the members: the leader that adds it tells it. */
+    /** Configures a joining node. It needs no member list, because it receives one from the leader that adds it. */
     private static Found joining(String node, String address) {
         return new Found(node, List.of(member(ADDRESS, node, address)), true);
     }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes a new cluster from a backup before the log is opened, where the properties say so. */
+/** Creates a new cluster from a backup before the log is opened, if the properties request it. */
 final class Restore {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(Restore.class);

@@ -18,14 +18,17 @@ import java.time.InstantSource;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Puts together what lies between a caller and the log. */
+/** Wires the runtime components between the API and the log. */
 @Configuration(proxyBeanMethods = false)
 class RuntimeConfiguration {
 
     /** Outlasts an election. */
     private static final Duration PATIENCE = Duration.ofSeconds(4);
 
-    /** Others go on beside a million whose participant is away. About a kilobyte each; less memory is a bound of its own. */
+    /**
+     * High enough for other transactions to continue while a million wait for an unavailable participant. Each takes
+     * about a kilobyte; low memory is a separate limit.
+     */
     private static final int MAX_UNFINISHED = 2_000_000;
 
     @Bean

@@ -9,7 +9,7 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
 
-/** Looks at the certificate of the API before the web server does, which says less of what is wrong with it. */
+/** Validates the API's certificate before the web server loads it, because the server's errors are less specific. */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class ServerCertificate implements WebServerFactoryCustomizer<ConfigurableWebServerFactory> {

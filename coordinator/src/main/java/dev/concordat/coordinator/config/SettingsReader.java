@@ -16,16 +16,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.util.unit.DataSize;
 
-/** Checks the properties against each other. Every fault is a {@link ConfigurationFault}. */
+/** Validates the properties, individually and against each other. Every error is a {@link ConfigurationFault}. */
 final class SettingsReader {
 
     private static final Duration LONGEST = Duration.ofDays(365);
     private static final Duration LONGEST_AWAIT = Duration.ofMinutes(1);
 
-    /** Below, every pause of a process is an election. */
+    /** With a shorter timeout, every process pause triggers an election. */
     private static final Duration SHORTEST_ELECTION = Duration.ofMillis(100);
 
-    /** Three times that still leaves calls time to be answered. */
+    /** Three times this still leaves time to respond to requests. */
     private static final Duration LONGEST_ELECTION = Duration.ofSeconds(2);
 
     private static final DataSize LEAST_FREE = DataSize.ofMegabytes(16);
@@ -43,8 +43,10 @@ final class SettingsReader {
     }
 
     /**
-     * @param serverAddress on which the API listens
-     * @param knowsClients whether it asks callers for certificates
+     * Returns the validated settings.
+     *
+     * @param serverAddress the address on which the API listens
+     * @param knowsClients whether the API requests client certificates
      */
     NodeSettings read(String serverAddress, boolean knowsClients) {
         String cluster = name("concordat.cluster-id", properties.clusterId());

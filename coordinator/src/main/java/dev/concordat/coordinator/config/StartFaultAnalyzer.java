@@ -11,13 +11,13 @@ import org.springframework.boot.web.server.PortInUseException;
 import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 
-/** Says in one paragraph why a node did not start, for the reasons that a person can remove. */
+/** Explains in one paragraph why a node did not start, for the causes that an operator can fix. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class StartFaultAnalyzer implements FailureAnalyzer {
 
     @Override
     public @Nullable FailureAnalysis analyze(Throwable failure) {
-        // Looked for first: the log wraps it in a fault of its own, whose advice is for damage.
+        // Checked first, because the log wraps it in an exception whose advice is meant for a corrupt log.
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NewerLevelException older) {
                 return new FailureAnalysis("concordat.data-dir: " + older.getMessage(), null, failure);

@@ -8,7 +8,7 @@ import org.springframework.boot.web.server.context.WebServerInitializedEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
-/** Says once what this node is and where it listens. */
+/** Logs this node's identity and port once at startup. */
 @Component
 final class StartReport {
 

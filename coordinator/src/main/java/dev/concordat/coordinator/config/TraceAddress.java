@@ -4,7 +4,7 @@ import dev.concordat.coordinator.console.ConsoleSettings;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
-/** Checks where the console may lead for a trace: browsers open it, so it must be a page and no script. */
+/** Validates the console's trace URL. Browsers open it, so it must point to a page and not be a script. */
 final class TraceAddress {
 
     private static final String PROPERTY = "concordat.console.trace-url";

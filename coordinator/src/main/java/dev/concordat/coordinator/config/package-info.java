@@ -1,4 +1,4 @@
-/** Properties and composition. Knows every adapter; no adapter knows it. */
+/** Configuration properties and bean wiring. This package depends on every adapter, and no adapter depends on it. */
 @NullMarked
 package dev.concordat.coordinator.config;
 

@@ -21,27 +21,31 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is under way on this node, counted. Pure.
+ * Counts the in-flight transactions on this node. Pure.
  *
- * <p>A transaction is <em>stuck</em> if it is decided and one of its branches is a hazard, could not be told, or has not
- * acknowledged for {@link #PATIENCE}. What is merely on its way is not.
+ * <p>A transaction is <em>stuck</em> if it is decided and one of its branches is a hazard (heuristic outcome), has a
+ * failed delivery, or has not acknowledged within {@link #PATIENCE}. A delivery that is merely in flight is not stuck.
  */
 record Backlog(int active, int committing, int aborting, Stuck stuck) {
 
-    /** Deliveries take milliseconds; a participant that is starting again takes some seconds. */
+    /** Deliveries take milliseconds, and a participant's restart takes a few seconds. */
     static final Duration PATIENCE = Duration.ofSeconds(5);
 
     static final int DEBTORS_SHOWN = 20;
     static final int DEBTS_SHOWN = 10;
 
-    /** @param clock of this node: log time stands still while nothing is written */
+    /**
+     * Counts the transactions in the state.
+     *
+     * @param clock this node's time, because log time does not advance while nothing is written
+     */
     static Backlog of(CoordinatorState state, Instant clock) {
         return new Count(LogTime.max(state.now(), new LogTime(clock.toEpochMilli()))
                         .minus(PATIENCE))
                 .over(state);
     }
 
-    /** One look at everything that is unfinished, the oldest first. */
+    /** One scan of all unfinished transactions, oldest first. */
     private static final class Count {
 
         private final LogTime patienceEnds;
@@ -90,7 +94,7 @@ record Backlog(int active, int committing, int aborting, Stuck stuck) {
                 }
                 case Undelivered decided -> add(decided);
                 case Finished finished -> {
-                    // Not in the list of the unfinished.
+                    // Never among the unfinished transactions.
                 }
             }
         }
@@ -124,7 +128,7 @@ record Backlog(int active, int committing, int aborting, Stuck stuck) {
         }
     }
 
-    /** What one participant owes. */
+    /** The stuck branches of one participant. */
     private static final class Owed {
 
         private final List<Stuck.Debt> hazards = new ArrayList<>();

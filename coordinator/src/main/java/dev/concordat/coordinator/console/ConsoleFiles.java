@@ -13,7 +13,9 @@ import org.springframework.web.servlet.config.annotation.ResourceHandlerRegistry
 import org.springframework.web.servlet.config.annotation.WebMvcConfigurer;
 import org.webjars.WebJarVersionLocator;
 
-/** Serves modules and styles. Browsers ask each time whether they are current, so that no page mixes two versions. */
+/**
+ * Serves the console's scripts and styles. Browsers revalidate them on every use, so that no page mixes two versions.
+ */
 @Configuration(proxyBeanMethods = false)
 class ConsoleFiles implements WebMvcConfigurer {
 

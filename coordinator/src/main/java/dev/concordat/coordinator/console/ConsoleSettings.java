@@ -3,17 +3,17 @@ package dev.concordat.coordinator.console;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the console can lead to beyond this node.
+ * The console's links to resources outside this node.
  *
- * @param history whether finished transactions can be looked up here
- * @param traceUrl where a transaction's trace is shown, with {@link #TRACE} in the place of its id, or {@link #TRANSACTION} in
- *     that of the transaction's; null for nowhere
+ * @param history whether this node can look up finished transactions in a history
+ * @param traceUrl the URL template for a transaction's trace, with {@link #TRACE} for the trace id or {@link
+ *     #TRANSACTION} for the transaction id; null for no link
  */
 public record ConsoleSettings(boolean history, @Nullable String traceUrl) {
 
-    /** Stands for the trace's id. */
+    /** The placeholder for the trace id. */
     public static final String TRACE = "{trace}";
 
-    /** Stands for the transaction's id. */
+    /** The placeholder for the transaction id. */
     public static final String TRANSACTION = "{transaction}";
 }

@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.console;
 
 /**
- * What all viewers are shown until the next one, written once for all of them.
+ * One update of the live feed, serialized once for all viewers.
  *
- * @param number grows by one with each frame
+ * @param number increases by one with each frame
  * @param stuckSince number of the first frame with this {@code stuck}
  * @param pulse JSON of a {@link Pulse}
  * @param stuck JSON of {@link Stuck}

@@ -11,8 +11,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Tells the browser what a page of the console may do: run its own scripts, call its own node, and nothing else. Text that
- * somebody put into a name or an error could do no harm even if it became markup.
+ * Sets the console's security headers, which allow a page only to run its own scripts and call its own node. Text
+ * injected into a name or an error is then harmless even if it is rendered as markup.
  */
 @Component
 @Order(Ordered.HIGHEST_PRECEDENCE)

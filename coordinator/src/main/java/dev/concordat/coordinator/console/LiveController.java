@@ -26,7 +26,9 @@ import tools.jackson.databind.json.JsonMapper;
 @RestController
 final class LiveController {
 
-    /** Then the browser comes again and shows its token again: who lost access loses the view. */
+    /**
+     * The maximum duration of a stream. The browser then reconnects with its token, so revoked access ends the feed.
+     */
     private static final Duration LONGEST = Duration.ofMinutes(5);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LiveController.class);
@@ -44,9 +46,9 @@ final class LiveController {
     }
 
     /**
-     * Who looks, so that the pages offer only what that person may do.
+     * The current user, so that the pages offer only the actions that the user may take.
      *
-     * @param history see {@link ConsoleSettings}, as the rest
+     * @param history see {@link ConsoleSettings}, also for {@code traceUrl}
      */
     record Viewer(
             String name,

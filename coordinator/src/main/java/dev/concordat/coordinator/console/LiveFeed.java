@@ -20,8 +20,8 @@ import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * One frame a second for everybody who looks. A viewer that is slow misses frames and holds up nobody. While nobody looks,
- * only what ends is counted. Safe for use by many threads.
+ * Publishes one frame per second to all console viewers. A slow viewer skips frames and does not block the others.
+ * Without viewers, only completed transactions are counted. Thread-safe.
  */
 @Component
 final class LiveFeed implements AppliedListener, AutoCloseable {
@@ -30,7 +30,10 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
 
     private static final Duration PERIOD = Duration.ofSeconds(1);
 
-    /** Beyond it a look at everything takes more than some milliseconds, and is taken less often. */
+    /**
+     * The number of unfinished transactions above which a full scan takes more than a few milliseconds and runs less
+     * often.
+     */
     private static final int MANY = 10_000;
 
     private static final int FRAMES_FOR_MANY = 5;
@@ -101,7 +104,11 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** @param inquired transactions with prepared branches and no decision */
+    /**
+     * The payload of the {@code stuck} event.
+     *
+     * @param inquired transactions with prepared branches and no decision
+     */
     record StuckEvent(@JsonUnwrapped Stuck stuck, UndecidedBranches.UndecidedList inquired) {}
 
     /** Called by the loop, and for the first viewer. */
@@ -119,7 +126,7 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         return viewers > 0;
     }
 
-    /** Whether there is room for one more; who gets it must {@link #leave}. */
+    /** Admits a viewer unless the limit is reached. After a true result, the caller must call {@link #leave}. */
     boolean enter() {
         boolean first;
         synchronized (this) {
@@ -138,12 +145,12 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         viewers--;
     }
 
-    /** The seconds before now, as JSON. */
+    /** Returns the statistics of the recent seconds as JSON. */
     String past() {
         return mapper.writeValueAsString(tally.past());
     }
 
-    /** The newest frame, once there is one after {@code seen}; null when the node stops. */
+    /** Waits for a frame after {@code seen} and returns the newest; null when the node stops. */
     synchronized @Nullable Frame after(long seen) throws InterruptedException {
         while (!closed && latest.number() <= seen) {
             wait();
@@ -151,7 +158,7 @@ final class LiveFeed implements AppliedListener, AutoCloseable {
         return closed ? null : latest;
     }
 
-    /** Before the server waits for the answers under way, which these would be for ever. */
+    /** Ends the streams before the graceful shutdown, which would otherwise wait for them forever. */
     @EventListener(ContextClosedEvent.class)
     void stop() {
         close();

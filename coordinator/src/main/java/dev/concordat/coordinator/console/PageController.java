@@ -8,7 +8,7 @@ import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Answers every address of the console with the same page, whose modules then show what the address names. */
+/** Serves the same page for every console URL. Its scripts then render the view that the URL names. */
 @RestController
 final class PageController {
 

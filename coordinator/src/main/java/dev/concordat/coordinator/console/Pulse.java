@@ -6,13 +6,13 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node at one moment.
+ * A snapshot of this node's status.
  *
- * @param at by this node's clock, so that a browser whose clock is wrong shows right ages
- * @param leader the leader this node knows, if any
- * @param role of this node
- * @param remembered transactions in the state, finished ones too
- * @param second what ended in the last second
+ * @param at this node's time, so that a browser with a wrong clock still shows correct ages
+ * @param leader the leader known to this node, if any
+ * @param role this node's role
+ * @param remembered the number of transactions in the state, including finished ones
+ * @param second the statistics of the last second
  */
 record Pulse(
         Instant at,

@@ -4,11 +4,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What ended in one second, and what was open at its end, as applied on this node.
+ * The statistics of one second, as applied on this node: the transactions completed in it and those open at its end.
  *
  * @param open transactions begun or decided, and not completed
- * @param median milliseconds from a decision to the last acknowledgement; absent if nothing ended
- * @param slowest the same, of the slowest in a hundred
+ * @param median median milliseconds from a decision to the last acknowledgement; absent if none completed
+ * @param slowest the p99 of the same duration
  */
 record Second(
         Instant at,

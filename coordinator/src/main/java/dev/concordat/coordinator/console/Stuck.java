@@ -5,31 +5,31 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What does not end by itself, grouped by who keeps it from ending. Bounded, however much there is.
+ * The stuck transactions, grouped by the participant that blocks them. Its size is bounded, however many there are.
  *
- * @param transactions how many there are
- * @param since when the one was decided that has waited longest; absent if there is none
- * @param undecided transactions that are past their deadline and not decided, which takes a leader
- * @param debtors participants that have not acknowledged, hazards first, then whoever has owed longest
- * @param moreDebtors participants beyond those
+ * @param transactions the number of stuck transactions
+ * @param since the decision time of the oldest one; absent if there is none
+ * @param undecided transactions that are past their deadline and still undecided, because a decision needs a leader
+ * @param debtors participants that have not acknowledged: those with hazards first, then the longest overdue
+ * @param moreDebtors the number of further participants that are not listed
  */
 record Stuck(int transactions, @Nullable Instant since, int undecided, List<Debtor> debtors, int moreDebtors) {
 
     /**
-     * A participant.
+     * A participant with stuck branches.
      *
      * @param branches how many of its branches are stuck
      * @param hazards how many of these are hazards
-     * @param since when the decision was taken that it has owed longest
-     * @param shown some of them, hazards first, then the oldest
+     * @param since the time of its oldest unacknowledged decision
+     * @param shown a sample of the branches: hazards first, then the oldest
      */
     record Debtor(String participant, int branches, int hazards, Instant since, List<Debt> shown) {}
 
     /**
-     * A branch, with the evidence.
+     * A stuck branch with its delivery details.
      *
      * @param decision {@code commit} or {@code abort}
-     * @param since when that was decided
+     * @param since the time of the decision
      */
     record Debt(
             String transaction,

@@ -8,13 +8,13 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 
-/** Counts what ends, second by second, and keeps the last minutes. Safe for use by many threads; never blocks for long. */
+/** Counts completed transactions per second and keeps the last few minutes. Thread-safe; never blocks for long. */
 final class Tally {
 
-    /** Five minutes: what fits into a small chart. */
+    /** Five minutes, which fit into a small chart. */
     static final int SECONDS_KEPT = 300;
 
-    /** Of a busy second the last ones are looked at. */
+    /** Only this many of a second's latest durations are sampled. */
     private static final int SAMPLES = 1_024;
 
     private static final int PERCENT = 100;
@@ -35,7 +35,7 @@ final class Tally {
         }
     }
 
-    /** Closes the second that ends now. */
+    /** Ends the current second and returns its statistics. */
     synchronized Second roll(Instant now, int open) {
         int known = Math.min(commits + aborts, SAMPLES);
         long[] sorted = Arrays.copyOf(durations, known);
@@ -53,12 +53,12 @@ final class Tally {
         return second;
     }
 
-    /** The newest second that is over. */
+    /** Returns the last completed second. */
     synchronized Second last() {
         return past.isEmpty() ? new Second(Instant.EPOCH, 0, 0, 0, null, null) : past.getLast();
     }
 
-    /** The seconds that are kept, oldest first. */
+    /** Returns the retained seconds, oldest first. */
     synchronized List<Second> past() {
         return List.copyOf(past);
     }

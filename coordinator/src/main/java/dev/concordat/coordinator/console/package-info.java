@@ -1,6 +1,6 @@
 /**
- * The web console: its pages, and one live feed for all who look at them. It shows what this node has applied and decides
- * nothing; what a person does there goes through the API, as from any client.
+ * The web console: its pages and one live feed shared by all viewers. It shows this node's applied state and decides
+ * nothing; user actions go through the API like those of any client.
  */
 @NullMarked
 package dev.concordat.coordinator.console;

@@ -3,16 +3,19 @@ package dev.concordat.coordinator.dispatch;
 import java.time.Duration;
 import java.util.random.RandomGenerator;
 
-/** Exponential back-off with a cap. Chance takes away up to half, so that branches that failed together spread. */
+/**
+ * Exponential back-off with a cap. Jitter subtracts up to half, so that branches that failed together retry at
+ * different times.
+ */
 record BackOff(Duration first, Duration most, RandomGenerator random) {
 
-    /** Doublings beyond which every cap is reached. */
+    /** The number of doublings after which any cap has been reached. */
     private static final int MAX_DOUBLINGS = 30;
 
     /**
-     * Milliseconds to wait.
+     * Returns the delay in milliseconds.
      *
-     * @param failures in a row, at least one
+     * @param failures consecutive failures, at least one
      */
     long millisAfter(int failures) {
         long doubled = first.toMillis() << Math.min(Math.max(0, failures - 1), MAX_DOUBLINGS);

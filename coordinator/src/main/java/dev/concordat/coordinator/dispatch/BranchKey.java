@@ -3,7 +3,7 @@ package dev.concordat.coordinator.dispatch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 
-/** One branch of one transaction. */
+/** Identifies one branch of one transaction. */
 public record BranchKey(TransactionId transaction, BranchId branch) implements Comparable<BranchKey> {
 
     @Override

@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * One call that is to be made now. Made of deliveries and of nothing else, which exist only for applied decisions (R1).
+ * A call to a participant that is due now. It is built only from deliveries, which exist only for applied decisions
+ * (R1).
  *
- * @param base address to call
- * @param deliveries of one decision, at least one
+ * @param base the address to call
+ * @param deliveries at least one, all with the same decision
  */
 record Call(Target target, String base, List<Delivery> deliveries) {
 
@@ -31,7 +32,7 @@ record Call(Target target, String base, List<Delivery> deliveries) {
         return deliveries.stream().map(Call::key).toList();
     }
 
-    /** What the gateway is given. */
+    /** Converts this call to the gateway's input. */
     Callback callback(Duration within) {
         return new Callback(base, null, verb(), branches(), traces(), within);
     }

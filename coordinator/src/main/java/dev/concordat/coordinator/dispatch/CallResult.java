@@ -4,10 +4,10 @@ import dev.concordat.protocol.BranchResult;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** How a call to a participant ended, as far as one can know from here. */
+/** The result of a call to a participant, as far as this node can know it. */
 public sealed interface CallResult {
 
-    /** What kept the call from being answered; null if whoever was called is there, whatever was said. */
+    /** Returns why the call got no response, or null if the participant sent any response at all. */
     default @Nullable String whyNotReached() {
         return switch (this) {
             case Answered answered -> null;
@@ -19,8 +19,8 @@ public sealed interface CallResult {
     }
 
     /**
-     * A well-formed answer. What it says is the participant's word: branches nobody asked for, repeated ones and
-     * unknown words are possible, missing ones too.
+     * A well-formed response. Its content is unchecked: it may have unrequested, duplicate or missing branches, and
+     * unknown result values.
      */
     record Answered(List<BranchResult> results) implements CallResult {
         public Answered {
@@ -28,15 +28,15 @@ public sealed interface CallResult {
         }
     }
 
-    /** Nothing that says how the branches are, and nothing against the participant's being there. */
+    /** A response without usable branch results. It does not suggest that the participant is unreachable. */
     record Unusable(String why) implements CallResult {}
 
-    /** It may have arrived; no answer came in time, or the connection broke. */
+    /** The request may have arrived, but the response timed out or the connection broke. */
     record NoAnswer(String why) implements CallResult {}
 
-    /** It did not arrive: no address, no connection. */
+    /** The request did not arrive: there was no address or no connection. */
     record NotReached(String why) implements CallResult {}
 
-    /** Something was missing or broke here, which says nothing of whoever was to be called. */
+    /** The call failed on this node, which implies nothing about the participant. */
     record NotCalled(String why) implements CallResult {}
 }

@@ -8,14 +8,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one call asks of one participant instance.
+ * One request to one participant instance.
  *
- * @param base base address
- * @param instance that the call is meant for; null if any can answer. An address may have a successor of it by now, which
- *     finds out by this
+ * @param base the base address
+ * @param instance the intended instance, or null if any instance can respond. It lets a successor at the same address
+ *     detect that the request is not meant for it
  * @param branches at most {@link dev.concordat.protocol.Limits#MAX_CALLBACK_BRANCHES}
- * @param traces of which the transactions are part, where they are
- * @param within bound of the whole call
+ * @param traces the trace context of each transaction that has one
+ * @param within the timeout of the whole call
  */
 public record Callback(
         String base,
@@ -25,7 +25,7 @@ public record Callback(
         Map<TransactionId, TraceParent> traces,
         Duration within) {
 
-    /** The same with a bound that is not longer than this one. */
+    /** Returns this request with a timeout of at most {@code longest}. */
     public Callback atMost(Duration longest) {
         return within.compareTo(longest) <= 0 ? this : new Callback(base, instance, verb, branches, traces, longest);
     }

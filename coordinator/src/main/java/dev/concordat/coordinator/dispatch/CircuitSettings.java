@@ -3,13 +3,13 @@ package dev.concordat.coordinator.dispatch;
 import java.time.Duration;
 
 /**
- * When a target counts as out of reach, and how often it is then looked for.
+ * Circuit breaker settings: when a target counts as unreachable, and how often it is then probed.
  *
- * @param window calls that are judged together
- * @param minimumCalls calls before there is any judgement
- * @param failurePercent share of unreachable ones that opens the circuit
- * @param firstWait time without calls after it has opened first; each further opening in a row waits half as long again
- * @param maxWait longest such time, so that a target that is back is found soon
+ * @param window number of calls in the sliding window
+ * @param minimumCalls calls needed before the circuit can open
+ * @param failurePercent percentage of unreachable results that opens the circuit
+ * @param firstWait pause after the circuit first opens; each consecutive opening multiplies it by 1.5
+ * @param maxWait maximum pause, so that a recovered target is detected soon
  */
 public record CircuitSettings(int window, int minimumCalls, int failurePercent, Duration firstWait, Duration maxWait) {
 

@@ -15,16 +15,17 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One circuit breaker for each target, shared by deliveries and voting rounds. Judges reachability only: a participant
- * that answers, whatever it says, is there. The time comes from the given clock, so nothing happens in between calls.
- * Safe for use by many threads.
+ * Holds one circuit breaker per target, shared by deliveries and voting rounds. A breaker tracks only reachability, so
+ * any response counts as a success. Time comes from the given clock, so no state changes between calls. Thread-safe.
  */
 final class Circuits {
 
-    /** Targets remembered; the one not used for longest is forgotten, which counts as closed. */
+    /**
+     * The maximum number of targets tracked. The least recently used is evicted, and its circuit then counts as closed.
+     */
     static final int MAX_TARGETS = 10_000;
 
-    /** A target not used for so long is forgotten too. */
+    /** A target that is unused for this long is evicted too. */
     static final Duration KEPT = Duration.ofDays(1);
 
     private static final double WAIT_GROWTH = 1.5;
@@ -32,7 +33,7 @@ final class Circuits {
     private final CircuitBreakerConfig config;
     private final InstantSource clock;
 
-    /** The one not used for longest first. */
+    /** In access order, least recently used first. */
     private final Map<Target, Known> breakers = new LinkedHashMap<>(16, 0.75f, true);
 
     private record Known(CircuitBreaker breaker, AtomicLong usedAtMillis) {}
@@ -68,7 +69,7 @@ final class Circuits {
         breaker(target).onError(0, TimeUnit.MILLISECONDS, new Unreached());
     }
 
-    /** Takes the result of a delivery into account. */
+    /** Records the result of a delivery. */
     void delivered(Target target, CallResult result) {
         switch (result) {
             case CallResult.Answered answered -> reached(target);
@@ -79,7 +80,7 @@ final class Circuits {
         }
     }
 
-    /** There is a reason to look again at once. */
+    /** Allows an immediate probe if the circuit is open. */
     void lookAgain(Target target) {
         CircuitBreaker breaker = breaker(target);
         if (breaker.getState() == CircuitBreaker.State.OPEN) {
@@ -99,7 +100,7 @@ final class Circuits {
         };
     }
 
-    /** The circuit of the participant's instances; addresses that single branches have of their own do not count. */
+    /** Returns the circuit of the participant's instances. Branches' own callback addresses do not count. */
     Circuit of(ParticipantName participant) {
         return of(new Target(participant, null));
     }
@@ -133,7 +134,7 @@ final class Circuits {
         }
     }
 
-    /** Stands for whatever kept a call from arriving; the breaker wants a throwable and does not look into it. */
+    /** A placeholder for the cause of a failed call. The breaker requires a throwable but does not inspect it. */
     private static final class Unreached extends RuntimeException {
         private static final long serialVersionUID = 1L;
 

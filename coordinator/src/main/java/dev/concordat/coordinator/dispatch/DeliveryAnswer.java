@@ -7,23 +7,23 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** What a call established about one branch of it. */
+/** The result of a delivery call for one of its branches. */
 sealed interface DeliveryAnswer {
 
-    /** The decision is carried out. */
+    /** The participant executed the decision. */
     record Done() implements DeliveryAnswer {}
 
-    /** The participant cannot prove what became of the branch. */
+    /** The participant cannot prove the branch's outcome. */
     record Hazard(@Nullable String detail) implements DeliveryAnswer {}
 
     /**
-     * Nothing is established: to be asked again.
+     * There is no result, so the delivery must be retried.
      *
-     * @param unreachable whether the participant was out of reach, rather than not ready
+     * @param unreachable whether the participant was unreachable, as opposed to not ready
      */
     record Failed(String why, boolean unreachable) implements DeliveryAnswer {}
 
-    /** One answer for every branch of the call; what the participant says of other branches is left out. */
+    /** Returns one result for every branch of the call, and ignores results for other branches. */
     static Map<BranchKey, DeliveryAnswer> of(Call call, CallResult result) {
         Map<BranchKey, DeliveryAnswer> answers = new HashMap<>();
         switch (result) {

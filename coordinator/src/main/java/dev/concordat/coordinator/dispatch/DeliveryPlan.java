@@ -19,19 +19,23 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is due to whom and when, for one term of leadership. Pure but for its own fields: no threads, no clock, no I/O;
- * time (milliseconds since the epoch), chance and the applied state come in, calls and commands go out, the same ones for
- * the same input. Keeps only names of branches: what a call carries is looked up in the state when it starts, so a
- * decision that is not applied cannot be sent (R1), nor one that the branch has acknowledged. Not thread-safe.
+ * Schedules the delivery of decisions during one leadership term. It takes the time (milliseconds since the epoch),
+ * randomness and the applied state, and deterministically returns calls and commands. Pure except for its own fields:
+ * no threads, clock or I/O. Not thread-safe.
+ *
+ * <p>It stores only branch keys, and reads a call's content from the state when the call starts. It therefore cannot
+ * send a decision that is not applied (R1), or one that the branch has acknowledged.
  */
 final class DeliveryPlan {
 
-    /** Times that whoever may hold a branch open is told of its abort before any other instance is. */
+    /**
+     * How many times an abort is sent to the instance that may hold the branch open, before another instance is tried.
+     */
     static final int MOST_AT_HOLDER = 5;
 
     /**
-     * Branches of which the log is told at once why they wait. There may be a hundred thousand of them, and callers share the way
-     * to the log; the others follow.
+     * How many waiting branches have their reason reported to the log in one step; the rest follow later. There may be
+     * a hundred thousand, and the reports share the log's queue with client requests.
      */
     static final int MOST_EXPLAINED = 1_000;
 
@@ -44,7 +48,9 @@ final class DeliveryPlan {
     private final TreeMap<Target, TargetQueue> queues = new TreeMap<>();
     private final WakeOrder order = new WakeOrder();
 
-    /** Due while their participant was out of reach already: the log does not say yet why they wait. */
+    /**
+     * Branches that became due while their participant was already unreachable, and whose reason is not in the log yet.
+     */
     private final List<Pending> heldBack = new ArrayList<>();
 
     DeliveryPlan(DispatchSettings settings, Circuits circuits, RandomGenerator random) {
@@ -55,18 +61,18 @@ final class DeliveryPlan {
         this.reach = new ReachChanges(circuits);
     }
 
-    /** What is to be done now. */
+    /** The calls to start and the commands to submit now. */
     record Work(List<Call> calls, List<Report> reports) {}
 
     /**
      * A command to submit.
      *
-     * @param awaited the branch of which {@link #recorded} or {@link #notRecorded} must be told; null if it makes no
-     *     difference here
+     * @param awaited the branch for which {@link #recorded} or {@link #notRecorded} must be called; null if the plan
+     *     does not need the result
      */
     record Report(Command command, @Nullable BranchKey awaited) {}
 
-    /** A decision was applied: the branch is due. Repeating it changes nothing. */
+    /** Makes a branch due because its decision was applied. Idempotent. */
     void deliver(Delivery delivery, long now) {
         Pending known = branches.get(Call.key(delivery));
         if (known == null) {
@@ -81,8 +87,9 @@ final class DeliveryPlan {
     }
 
     /**
-     * One of very many that were outstanding before: it is due, unless it is known. That it waits behind an open circuit
-     * the log is not told: a million such reports would take the place of commits, and the outage of its participant is there.
+     * Makes a branch from a large inherited backlog due, unless it is already scheduled. Its wait behind an open
+     * circuit is not reported to the log: a million such reports would displace commits, and the log already has the
+     * participant's outage.
      */
     void deliverOld(Delivery delivery, long now) {
         if (!branches.containsKey(Call.key(delivery))) {
@@ -90,7 +97,7 @@ final class DeliveryPlan {
         }
     }
 
-    /** An operator wants it now. */
+    /** Makes a branch due immediately, at an operator's request. */
     void deliverNow(Delivery delivery, long now) {
         deliver(delivery, now);
         Pending pending = branches.get(Call.key(delivery));
@@ -104,7 +111,7 @@ final class DeliveryPlan {
         }
     }
 
-    /** An instance came up: everything for its participant is due. */
+    /** Makes all of a participant's deliveries due, because one of its instances came up. */
     void instanceUp(ParticipantName participant, long now) {
         TargetQueue queue = queues.get(new Target(participant, null));
         if (queue != null) {
@@ -113,7 +120,7 @@ final class DeliveryPlan {
         }
     }
 
-    /** Nothing of this transaction has to be delivered any more. */
+    /** Drops the deliveries of a transaction that needs no more. */
     void forget(TransactionId transaction) {
         for (Map.Entry<BranchKey, Pending> next = firstOf(transaction); next != null; next = firstOf(transaction)) {
             remove(next.getValue());
@@ -127,7 +134,7 @@ final class DeliveryPlan {
 
     private static final BranchId LEAST = new BranchId("0");
 
-    /** Calls that may start at this time; each must be followed by {@link #ended}. */
+    /** Returns the calls that may start now. Each must be followed by {@link #ended}. */
     Work next(long now, CoordinatorState state) {
         List<Call> calls = new ArrayList<>();
         List<Report> reports = new ArrayList<>();
@@ -155,7 +162,7 @@ final class DeliveryPlan {
         return new Work(calls, reports);
     }
 
-    /** Those that no call is made for are told apart from those that simply wait their turn. */
+    /** Reports the branches that an open circuit holds back, to distinguish them from those that are merely queued. */
     private void explain(CoordinatorState state, long now, List<Report> reports) {
         List<Pending> first = heldBack.subList(0, Math.min(heldBack.size(), MOST_EXPLAINED));
         for (Pending pending : first) {
@@ -170,20 +177,20 @@ final class DeliveryPlan {
         first.clear();
     }
 
-    /** When {@link #next} is to be asked again at the latest, in milliseconds since the epoch. */
+    /** Returns the latest time at which to call {@link #next} again, in milliseconds since the epoch. */
     long wakeAt() {
         return order.first();
     }
 
-    /** Branches not yet known to have carried out their decision. */
+    /** Returns the number of branches not yet known to have executed their decision. */
     int size() {
         return branches.size();
     }
 
     /**
-     * A call has ended.
+     * Records the result of a call.
      *
-     * @return what has to be submitted
+     * @return the commands to submit
      */
     List<Report> ended(Call call, CallResult result, long now) {
         circuits.delivered(call.target(), result);
@@ -216,7 +223,7 @@ final class DeliveryPlan {
         return reports;
     }
 
-    /** Who was out of reach as the one that is told first is not asked first as one of all, either. */
+    /** After a call to one specific instance fails, also skips that instance in the queue for any instance. */
     private void passOver(Call call, long now) {
         TargetQueue any = call.target().instance() == null
                 ? null
@@ -254,8 +261,8 @@ final class DeliveryPlan {
     }
 
     /**
-     * The instance that may hold the branch open is out of reach, or does not get on with it: another one leaves the row
-     * that makes a late PREPARE fail, and what is held open ends by its own time.
+     * Moves a branch to the queue for any instance, because the instance that may hold it open is unreachable or makes
+     * no progress. Another instance writes the tombstone that makes a late PREPARE fail, and the held branch times out.
      */
     private void moveToAnyInstance(Pending pending, long now) {
         TargetQueue before = pending.queue;
@@ -280,7 +287,10 @@ final class DeliveryPlan {
                 new Command.ReportFailure(pending.key.transaction(), pending.key.branch(), why, nextAttemptAt), null);
     }
 
-    /** Without an address there is no attempt: said once, so that people see why nothing happens, then only waited for. */
+    /**
+     * Handles a branch without an address: reports that once, so that operators see why nothing happens, and then
+     * waits.
+     */
     private void waitForInstance(Pending pending, long now, List<Report> reports) {
         if (pending.failureKnown) {
             pending.queue.waitUntil(pending, now + backOff.millisAfter(++pending.failures));
@@ -289,7 +299,7 @@ final class DeliveryPlan {
         }
     }
 
-    /** Whether each participant of it has done as decided, though the log may not say so yet. */
+    /** Whether every branch has executed the decision, even if the log does not record that yet. */
     boolean isCarriedOut(Committing transaction) {
         for (Branch branch : transaction.branches().all()) {
             if (branch.isOpen()) {
@@ -302,7 +312,7 @@ final class DeliveryPlan {
         return true;
     }
 
-    /** The acknowledgement or the hazard is in the log. */
+    /** Records that the acknowledgement or the hazard is in the log. */
     void recorded(BranchKey key, long now) {
         Pending pending = branches.get(key);
         if (pending == null || pending.stage != Pending.Stage.REPORTED) {
@@ -317,7 +327,7 @@ final class DeliveryPlan {
         }
     }
 
-    /** It may not be in the log: the branch is told again after a while, which harms nobody (S12). */
+    /** Schedules a redelivery because the report may not be in the log. A repeated delivery is harmless (S12). */
     void notRecorded(BranchKey key, long now) {
         Pending pending = branches.get(key);
         if (pending != null && pending.stage == Pending.Stage.REPORTED) {
@@ -326,7 +336,9 @@ final class DeliveryPlan {
         }
     }
 
-    /** Nobody knows any more which reports are in the log: those under way are made again in time. */
+    /**
+     * Schedules a redelivery for every report in flight, because it is no longer known which of them are in the log.
+     */
     void lostTrack(long now) {
         branches.values().stream()
                 .filter(pending -> pending.stage == Pending.Stage.REPORTED)
@@ -334,7 +346,7 @@ final class DeliveryPlan {
                 .forEach(pending -> notRecorded(pending.key, now));
     }
 
-    /** The plan is given up; its calls under way will not be reported to it. */
+    /** Abandons the plan. The results of its in-flight calls will not be reported to it. */
     void abandon() {
         queues.values().forEach(TargetQueue::abandon);
     }

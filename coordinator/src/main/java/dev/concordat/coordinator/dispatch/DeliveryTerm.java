@@ -8,14 +8,15 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one term of leadership delivers: all that is outstanding in the state ({@link Inheritance}), and what is applied from then on.
- * Pure but for its own fields: what happened goes in, calls and commands come out. Not thread-safe.
+ * Delivers the decisions of one leadership term: those outstanding in the state ({@link Inheritance}) and those applied
+ * afterwards. It takes events and returns calls and commands. Pure except for its own fields; not thread-safe.
  */
 final class DeliveryTerm {
 
     /**
-     * Results on their way to the log, beyond which nobody is called: who is told faster than the log can take it down would be
-     * told again. Far fewer than may wait for the log, as callers share that place.
+     * The number of results waiting for the log at which new calls pause, because decisions delivered faster than the
+     * log records them would be delivered again. It is far below the size of the log's queue, which client requests
+     * share.
      */
     static final int MOST_UNRECORDED = 2_000;
 
@@ -26,7 +27,11 @@ final class DeliveryTerm {
     private Inheritance inheritance = new Inheritance();
     private int unrecorded;
 
-    /** @param state in which everything of earlier terms is applied */
+    /**
+     * Starts a term.
+     *
+     * @param state a state in which all entries of earlier terms are applied
+     */
     DeliveryTerm(DeliveryPlan plan, CoordinatorState state, long now) {
         this.plan = plan;
         load(state, now);
@@ -37,7 +42,7 @@ final class DeliveryTerm {
         inheritance.next(state).forEach(delivery -> plan.deliver(delivery, now));
     }
 
-    /** An entry of this term was applied here. */
+    /** Handles the effects of an entry of this term that was applied on this node. */
     void applied(List<Effect> effects, long now) {
         effects.forEach(effect -> take(effect, now));
     }
@@ -56,14 +61,14 @@ final class DeliveryTerm {
         }
     }
 
-    /** Events got lost: the plan is completed from the state. */
+    /** Reloads the plan from the state after events were lost. */
     void missed(CoordinatorState state, long now) {
         unrecorded = 0;
         plan.lostTrack(now);
         load(state, now);
     }
 
-    /** A call that began in this term has ended. */
+    /** Records the result of a call that began in this term. */
     List<DeliveryPlan.Report> ended(Call call, CallResult result, long now) {
         List<DeliveryPlan.Report> reports = plan.ended(call, result, now);
         for (DeliveryPlan.Report report : reports) {
@@ -72,15 +77,15 @@ final class DeliveryTerm {
         return reports;
     }
 
-    /** Whether each participant of it has done as decided, though the log may not say so yet. */
+    /** Whether every branch has executed the decision, even if the log does not record that yet. */
     boolean isCarriedOut(Committing transaction) {
         return plan.isCarriedOut(transaction);
     }
 
     /**
-     * A report of this term that was awaited has gone through the log, or not.
+     * Records the result of submitting an awaited report of this term.
      *
-     * @param reply of applying it; null if that is not known
+     * @param reply the reply from applying it; null if unknown
      */
     void submitted(BranchKey branch, @Nullable Reply reply, long now) {
         unrecorded = Math.max(0, unrecorded - 1);
@@ -91,7 +96,7 @@ final class DeliveryTerm {
         }
     }
 
-    /** What is to be done now; every call must be followed by {@link #ended}. */
+    /** Returns the work that is due. Every call must be followed by {@link #ended}. */
     DeliveryPlan.Work next(long now, CoordinatorState state) {
         if (!inheritance.isRead()) {
             inheritance.next(state).forEach(delivery -> plan.deliverOld(delivery, now));
@@ -99,7 +104,7 @@ final class DeliveryTerm {
         return mayCall() ? plan.next(now, state) : NOTHING;
     }
 
-    /** When {@link #next} is to be asked again at the latest, in milliseconds since the epoch. */
+    /** Returns the latest time at which to call {@link #next} again, in milliseconds since the epoch. */
     long wakeAt() {
         if (!inheritance.isRead()) {
             return AT_ONCE;
@@ -111,12 +116,15 @@ final class DeliveryTerm {
         return unrecorded < MOST_UNRECORDED;
     }
 
-    /** Branches not yet known to have carried out their decision, as far as the state has been read. */
+    /**
+     * Returns the number of branches not yet known to have executed their decision, in the part of the state read so
+     * far.
+     */
     int size() {
         return plan.size();
     }
 
-    /** The term is over; its calls under way will not be reported. */
+    /** Ends the term. The results of its in-flight calls will not be reported. */
     void abandon() {
         plan.abandon();
     }

@@ -13,11 +13,11 @@ import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Puts delivery and voting together. Needs {@link DispatchSettings} and the two gateways. */
+/** Wires delivery and voting rounds. Requires {@link DispatchSettings} and the two gateways. */
 @Configuration(proxyBeanMethods = false)
 class DispatchConfiguration {
 
-    /** No delivery takes longer, whatever the gateway's own bound is. */
+    /** The upper limit for a delivery call, regardless of the gateway's own timeout. */
     private static final Duration LONGEST_CALL = Duration.ofMinutes(1);
 
     @Bean

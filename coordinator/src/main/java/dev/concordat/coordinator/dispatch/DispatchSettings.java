@@ -4,14 +4,14 @@ import dev.concordat.protocol.Limits;
 import java.time.Duration;
 
 /**
- * Bounds of delivery and of voting rounds ({@code concordat.dispatch.*}).
+ * The limits of delivery and voting rounds ({@code concordat.dispatch.*}).
  *
- * @param maxBatch branches in one call, at most what the contract allows
- * @param maxConcurrentCalls calls under way to one target; a target is a participant, or one callback address of it
- * @param firstBackOff wait after a first failure, doubled with each further one, less up to half of it by chance
- * @param maxBackOff longest wait between two attempts at one branch
- * @param circuit when a target counts as out of reach
- * @param unreachableAfter how long a voting round looks for a target that cannot be connected to
+ * @param maxBatch branches per call, at most the protocol's limit
+ * @param maxConcurrentCalls in-flight calls per target; a target is a participant, or one of its callback addresses
+ * @param firstBackOff delay after the first failure; each further failure doubles it, and jitter subtracts up to half
+ * @param maxBackOff maximum delay between two attempts for one branch
+ * @param circuit when a target counts as unreachable
+ * @param unreachableAfter how long a voting round keeps trying to connect to a target
  */
 public record DispatchSettings(
         int maxBatch,

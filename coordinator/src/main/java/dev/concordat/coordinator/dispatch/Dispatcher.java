@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers decisions while this node leads. One thread owns the {@link DeliveryTerm}; each call has a virtual thread of
- * its own, and what comes of it returns to the first thread as an event. A term that ends takes its plan and its calls
- * with it.
+ * Delivers decisions while this node is the leader. One thread owns the {@link DeliveryTerm}. Each call runs on its own
+ * virtual thread and returns its result to the owning thread as an event. When a term ends, its plan is dropped and its
+ * calls are cancelled.
  */
 final class Dispatcher implements AppliedListener, AutoCloseable {
 
-    /** Events waiting; when there are more, the plan is completed from the state instead. */
+    /** The capacity of the event queue. After an overflow, the plan is reloaded from the state. */
     static final int MAX_EVENTS = 100_000;
 
     private static final long IDLE_MILLIS = 1_000;
@@ -52,15 +52,17 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     private volatile boolean closed;
     private @Nullable Loop loop;
 
-    /** Seen only by the dispatching thread. */
+    /** Accessed only by the dispatching thread. */
     private Term planned = term;
 
     private @Nullable DeliveryTerm deliveries;
 
     /**
-     * @param isAwaited whether somebody waits until what is delivered is in the log
-     * @param watch told of each commit that is carried out and waited for
-     * @param callBound of one call, connecting not included
+     * Creates a dispatcher.
+     *
+     * @param isAwaited whether a request is waiting for acknowledgements to reach the log
+     * @param watch notified of each watched commit that all branches have executed
+     * @param callBound the timeout of one call, excluding the time to connect
      */
     Dispatcher(
             Supplier<DeliveryPlan> plans,
@@ -79,7 +81,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         this.callBound = callBound;
     }
 
-    /** A time in which this node leads, or does not; compared by identity. */
+    /** A period during which this node is, or is not, the leader; compared by identity. */
     private static final class Term {
         final boolean leads;
 
@@ -132,7 +134,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** Delivery begins again from the state. */
+    /** Restarts delivery from the state. */
     private void startAgain() {
         planned = new Term(false);
         drop();
@@ -200,7 +202,7 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** Whoever waits for what the call was about, and for nothing else, waits for the log no longer. */
+    /** Releases the requests that were waiting only for this call's results, so that they need not wait for the log. */
     private void tell(DeliveryTerm current, Call call) {
         CoordinatorState state = latest;
         for (Delivery delivery : call.deliveries()) {
@@ -242,7 +244,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
         caller.start();
     }
 
-    /** The end of a call must not get lost in this term, or its queue would wait for it for ever. */
+    /**
+     * Enqueues a call's result. It must not be lost during its term, or the target's queue would wait for it forever.
+     */
     private void hand(Event.Ended ended) {
         boolean handed = false;
         while (!handed && term == ended.term() && !closed) {

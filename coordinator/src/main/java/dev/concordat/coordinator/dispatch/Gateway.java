@@ -1,14 +1,17 @@
 package dev.concordat.coordinator.dispatch;
 
 /**
- * Port: one call to one participant instance. Blocks, at most for the time given and a little; safe for use by many
- * threads; interrupting the calling thread ends the call. Never throws for anything that the other side does, never
- * retries, never follows a redirect.
+ * Makes one call to one participant instance. It blocks for at most slightly longer than the given timeout, and
+ * interrupting the calling thread cancels the call. It never throws because of the participant's behavior, never
+ * retries and never follows redirects. Thread-safe.
  *
- * <p>Not promised: that a call without an answer did not arrive.
+ * <p>A call without a response may still have arrived.
  */
 public interface Gateway {
 
-    /** Posts the branches and reads the results. The address is judged by the allow-list again, here and when connecting. */
+    /**
+     * Sends the branches and reads the results. The address is checked against the allow-list again, here and when
+     * connecting.
+     */
     CallResult post(Callback callback);
 }

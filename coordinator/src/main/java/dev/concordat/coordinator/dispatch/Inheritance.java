@@ -13,19 +13,19 @@ import java.util.NavigableSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is outstanding in the state, read a part at a time: a million transactions take many seconds, and no other would be delivered
- * meanwhile. The newest come first, as their callers still wait. What is decided while it reads may be missing: its effect tells of that.
- * Pure but for its own fields; not thread-safe.
+ * Reads the outstanding deliveries from the state in chunks, because reading a million transactions at once would block
+ * all delivery for many seconds. The newest come first, since their clients are still waiting. A transaction decided
+ * during the scan may be missed, but its effect triggers its delivery. Pure except for its own fields; not thread-safe.
  */
 final class Inheritance {
 
-    /** Transactions in a part: milliseconds of work. */
+    /** Transactions per chunk, which takes milliseconds to process. */
     static final int PART = 256;
 
     private @Nullable TransactionId oldestRead;
     private boolean isRead;
 
-    /** The deliveries of the next part as that state has them, oldest transaction first. */
+    /** Returns the next chunk's deliveries from the given state, oldest transaction first. */
     List<Delivery> next(CoordinatorState state) {
         NavigableSet<TransactionId> all = state.table().unfinished();
         Iterator<TransactionId> unread =
@@ -45,7 +45,7 @@ final class Inheritance {
         return deliveries;
     }
 
-    /** Whether the last part has been read. */
+    /** Whether the last chunk has been read. */
     boolean isRead() {
         return isRead;
     }

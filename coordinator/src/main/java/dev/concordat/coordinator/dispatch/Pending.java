@@ -2,10 +2,10 @@ package dev.concordat.coordinator.dispatch;
 
 import java.util.Comparator;
 
-/** Where the delivery to one branch stands. Mutable, owned by the plan; what to deliver is looked up in the state. */
+/** The delivery progress of one branch. Mutable and owned by the plan; the decision itself is read from the state. */
 final class Pending {
 
-    /** First due first. */
+    /** Earliest due time first. */
     static final Comparator<Pending> BY_DUE = (one, other) -> {
         int byTime = Long.compare(one.dueAt, other.dueAt);
         return byTime == 0 ? one.key.compareTo(other.key) : byTime;
@@ -18,21 +18,21 @@ final class Pending {
     }
 
     final BranchKey key;
-    /** Changed by the plan alone. */
+    /** Changed only by the plan. */
     TargetQueue queue;
 
     Stage stage = Stage.WAITING;
     /** Changed only while not in a set ordered by it. */
     long dueAt;
-    /** In a row, for the back-off. */
+    /** Consecutive failures, for the back-off. */
     int failures;
-    /** Whether the log tells why this branch has not been told. */
+    /** Whether the log has the reason why this branch has not received its decision. */
     boolean failureKnown;
 
     boolean unreachable;
-    /** Whether the participant has answered that it has done as decided. */
+    /** Whether the participant has reported that it executed the decision. */
     boolean carriedOut;
-    /** Asked for again while its result was on its way to the log. */
+    /** Whether delivery was requested again while the result was being written to the log. */
     boolean askedAgain;
 
     Pending(BranchKey key, TargetQueue queue, int attempts, long dueAt) {

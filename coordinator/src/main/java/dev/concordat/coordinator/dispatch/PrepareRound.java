@@ -22,8 +22,8 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks all targets at once, each on a virtual thread of its own, and ends with the last vote, or with the first thing
- * that settles the round otherwise; then calls under way are broken off.
+ * Runs a voting round: requests the votes of all targets concurrently, each on its own virtual thread. The round ends
+ * with the last vote or the first event that otherwise decides it, and then cancels its in-flight calls.
  */
 final class PrepareRound implements VotingRound {
 
@@ -72,8 +72,8 @@ final class PrepareRound implements VotingRound {
     }
 
     /**
-     * A branch that an instance holds is asked there and nowhere else, together with what any instance of the same
-     * participant can answer: without that instance the round fails anyway.
+     * Groups branches by target. A held branch goes only to its instance. That call also takes the participant's
+     * branches that any instance could serve, because the round fails without that instance anyway.
      */
     static Map<Target, List<BranchId>> byTarget(List<Branch> branches) {
         Map<Target, List<BranchId>> grouped = new TreeMap<>();

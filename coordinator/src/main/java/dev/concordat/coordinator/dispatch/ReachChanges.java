@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What came last of calls to participants, until it is laid beside what the log says of them. The log is told of a change
- * only: of the first call that does not arrive, and of the first one that does. Not thread-safe.
+ * Keeps each participant's latest call result until it is compared with the reachability in the log. Only changes are
+ * reported: the first call that fails to arrive, and the first that arrives again. Not thread-safe.
  */
 final class ReachChanges {
 
@@ -25,12 +25,16 @@ final class ReachChanges {
 
     private record Reach(@Nullable String error) {}
 
-    /** @param error what kept the call from arriving; null if it arrived */
+    /**
+     * Records a call result.
+     *
+     * @param error why the call did not arrive; null if it arrived
+     */
     void heard(ParticipantName participant, @Nullable String error) {
         heard.put(participant, new Reach(error));
     }
 
-    /** What the log does not know yet; each is told once. */
+    /** Returns commands for the changes that are not in the log yet, each change once. */
     List<Command> changes(CoordinatorState state) {
         List<Command> changes = new ArrayList<>();
         heard.forEach((participant, reach) -> {

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Sorts the results of an answer by the branches that were asked. A branch with two different results has none: a
- * participant that contradicts itself has said nothing.
+ * Indexes a response's results by the requested branches. A branch with two contradictory results counts as having
+ * none.
  */
 final class ResultIndex {
 

@@ -9,13 +9,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which address of a target is called next: its instances in turn, those with a lease before those without, since an
- * expired lease says nothing of the database behind; and for a while none where a call has just failed, unless there is
- * no other. Of a target that is one instance there is one address, and only while its own lease lasts. Not thread-safe.
+ * Selects a target's next address, round robin over its instances. Instances with a lease are preferred, but the others
+ * remain a fallback, because an expired lease implies nothing about the database. An address whose call has just failed
+ * is skipped for a while, unless it is the only one. A single-instance target has one address, and only while its lease
+ * is valid. Not thread-safe.
  */
 final class Rotation {
 
-    /** How long an address is passed over after a failure, in milliseconds. */
+    /** How long an address is skipped after a failure, in milliseconds. */
     static final long PASSED_OVER_MILLIS = 5_000;
 
     private static final int MAX_REMEMBERED = 64;
@@ -29,7 +30,10 @@ final class Rotation {
         this.turn = start;
     }
 
-    /** The base address to call, or null if none has ever been registered, or the one instance has no lease. */
+    /**
+     * Returns the base address to call, or null if none was ever registered or the target's single instance has no
+     * lease.
+     */
     @Nullable
     String next(CoordinatorState state, long now) {
         if (target.callback() != null) {
@@ -55,7 +59,7 @@ final class Rotation {
         return candidates.get(turn).address();
     }
 
-    /** How many addresses there are to try. */
+    /** Returns the number of addresses to try. */
     int size(CoordinatorState state) {
         return target.callback() != null || target.instance() != null
                 ? 1

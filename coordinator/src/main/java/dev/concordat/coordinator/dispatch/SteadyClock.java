@@ -4,8 +4,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 
 /**
- * The wall clock as it was when this was made, carried on by the monotonic one: a clock that is set back or forth must
- * neither hold deliveries back nor set them all off.
+ * A clock that starts at the wall-clock time and then advances monotonically, so that a clock adjustment neither delays
+ * deliveries nor triggers them all.
  */
 final class SteadyClock implements InstantSource {
 

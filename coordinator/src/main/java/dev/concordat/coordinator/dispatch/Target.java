@@ -5,10 +5,10 @@ import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whom to call: any instance of a participant, one of them and no other, or one address that a branch has of its own.
+ * The destination of a call: any instance of a participant, one specific instance, or a branch's own callback address.
  *
  * @param callback the branch's own address, or null for the participant's instances
- * @param instance the one instance, or null for any
+ * @param instance the specific instance, or null for any
  */
 record Target(
         ParticipantName participant,
@@ -23,12 +23,12 @@ record Target(
         this(participant, callback, null);
     }
 
-    /** Whether it stands for the participant as such, not for one address. */
+    /** Whether this is the participant as a whole, and not one address. */
     boolean isParticipant() {
         return callback == null && instance == null;
     }
 
-    /** Any instance of the same participant. */
+    /** Returns the target for any instance of the same participant. */
     Target anyInstance() {
         return new Target(participant, null);
     }

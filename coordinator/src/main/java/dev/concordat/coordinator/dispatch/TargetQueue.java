@@ -10,22 +10,22 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The branches of one target that wait for delivery, and the calls to it that are under way. */
+/** Tracks one target's branches that await delivery, and its in-flight calls. */
 final class TargetQueue {
 
-    /** Branches in a call that only finds out whether the target is back. */
+    /** The maximum number of branches in a call that probes whether the target has recovered. */
     static final int PROBE = 8;
 
-    /** How soon a queue that may not call looks again, in milliseconds. */
+    /** How soon a blocked queue checks again, in milliseconds. */
     static final long RECHECK_MILLIS = 250;
 
     /**
-     * How long a branch waits for a call that is under way, in milliseconds. Those that come meanwhile then leave together, which
-     * costs both sides a fraction of a call for each; and one branch that takes long does not hold up the others.
+     * How long a branch waits for an in-flight call, in milliseconds. Branches that arrive meanwhile are batched, which
+     * is much cheaper for both sides than a call each. The limit keeps one slow branch from delaying the others.
      */
     static final long PATIENCE_MILLIS = 50;
 
-    /** Times a full call that branches are looked at for one, where those of two decisions alternate. */
+    /** How many batches' worth of branches are scanned to fill one call when commits and aborts are interleaved. */
     private static final int MAX_SCAN = 4;
 
     final Target target;
@@ -46,14 +46,14 @@ final class TargetQueue {
     }
 
     /**
-     * What a queue has to do now: at most one of the first two.
+     * The queue's work for now. At most one of the first two components is set.
      *
-     * @param withoutAddress those that are due, and cannot be told by this queue; of a queue to one instance also while that
-     *     one is out of reach, as others can be asked
+     * @param withoutAddress due branches that this queue cannot deliver. A single-instance queue also returns them
+     *     while its instance is unreachable, because other instances can be tried
      */
     record Turn(@Nullable Call call, List<Pending> withoutAddress, List<Pending> obsolete) {}
 
-    /** Takes out the branches of the next call, if one may start. */
+    /** Removes the branches for the next call from the queue, if a call may start. */
     Turn next(long now, CoordinatorState state) {
         List<Pending> obsolete = new ArrayList<>();
         if (wakeAt(now) > now) {
@@ -77,7 +77,7 @@ final class TargetQueue {
         return new Turn(new Call(target, base, batch), List.of(), obsolete);
     }
 
-    /** When {@link #next} may have something, not considering calls that end. */
+    /** Returns when {@link #next} may have work, not considering calls that end earlier. */
     long wakeAt(long now) {
         if (waiting.isEmpty() || calls >= settings.maxConcurrentCalls()) {
             return Long.MAX_VALUE;
@@ -89,7 +89,10 @@ final class TargetQueue {
         return Math.max(waiting.first().dueAt + (mayGather ? PATIENCE_MILLIS : 0), blockedUntil);
     }
 
-    /** A target out of reach is looked for more often than each branch's own back-off says, with few branches. */
+    /**
+     * Whether the target is unreachable. It is then probed with a few branches, more often than their own back-off
+     * allows.
+     */
     private boolean isProbing() {
         return circuits.of(target) != Circuit.CLOSED;
     }
@@ -131,7 +134,7 @@ final class TargetQueue {
         return batch;
     }
 
-    /** What the state has to deliver to the branch; nothing else can be sent (R1). */
+    /** Looks up the branch's delivery in the state. Nothing else can be sent (R1). */
     private static @Nullable Delivery find(CoordinatorState state, BranchKey key) {
         if (state.table().find(key.transaction()) instanceof Undelivered undelivered) {
             for (Delivery delivery : undelivered.deliveries()) {
@@ -164,7 +167,7 @@ final class TargetQueue {
         }
     }
 
-    /** Puts the branch back, or elsewhere in the order. */
+    /** Queues the branch again, or reschedules it. */
     void waitUntil(Pending pending, long dueAt) {
         waiting.remove(pending);
         pending.stage = Pending.Stage.WAITING;
@@ -172,7 +175,7 @@ final class TargetQueue {
         waiting.add(pending);
     }
 
-    /** The target answered: those that failed because it was out of reach need not wait any longer. */
+    /** Makes the branches that failed as unreachable due now, because the target has responded. */
     void backInReach(long now) {
         if (!someUnreachable) {
             return;
@@ -189,18 +192,19 @@ final class TargetQueue {
         someUnreachable = true;
     }
 
-    /** The calls under way will not be heard of: what they hold of the circuit is given back. */
+    /** Releases the circuit breaker permits of the in-flight calls, whose results will not be reported. */
     void abandon() {
         for (; calls > 0; calls--) {
             circuits.release(target);
         }
     }
 
-    /** Everything is due, with a fresh back-off. */
+    /** Makes all branches due and resets their back-off. */
     void tryNow(long now) {
         rotation.startAfresh();
         lookAgain();
-        // Of a million nearly all are due already, and to sort those anew would hold up every delivery for seconds.
+        // Reinsert only the branches that are not due. Re-sorting a million due ones would block all delivery for
+        // seconds.
         List<Pending> later = new ArrayList<>();
         for (Pending pending : waiting) {
             pending.failures = 0;

@@ -7,21 +7,25 @@ import dev.concordat.protocol.Vote;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Counts the votes of one round. Pure but for its own fields; not thread-safe. */
+/** Counts the votes of one round. Pure except for its own fields; not thread-safe. */
 final class VoteCount {
 
     private final int expected;
     private final TreeMap<BranchId, Vote> votes = new TreeMap<>();
 
-    /** @param expected branches that are asked */
+    /**
+     * Starts a count.
+     *
+     * @param expected the number of branches whose votes are requested
+     */
     VoteCount(int expected) {
         this.expected = expected;
     }
 
     /**
-     * Takes the next news.
+     * Counts the next event.
      *
-     * @return how the round has ended, or null if it goes on
+     * @return the round's result, or null if the round continues
      */
     @Nullable
     RoundResult take(VoteEvent news) {
@@ -41,7 +45,7 @@ final class VoteCount {
         };
     }
 
-    /** The time is over. */
+    /** Returns the result of a round that timed out. */
     RoundResult timeOver() {
         String silent = (expected - votes.size()) + " of " + expected + " branches gave no usable vote";
         return new RoundResult.Failed(AbortReason.PREPARE_TIMEOUT, silent, votes);

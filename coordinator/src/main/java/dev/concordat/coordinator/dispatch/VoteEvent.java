@@ -4,7 +4,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import org.jspecify.annotations.Nullable;
 
-/** What asking one target has to say to its voting round. */
+/** An event that the vote requests to one target report to their voting round. */
 sealed interface VoteEvent {
 
     record Voted(BranchId branch, Vote vote, @Nullable String detail) implements VoteEvent {}

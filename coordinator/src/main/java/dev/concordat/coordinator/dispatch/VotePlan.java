@@ -13,36 +13,37 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks one target for the votes of its branches until all are in, the target is out of reach, or time is up: what came
- * of a call goes in, the next step comes out. Pure but for its own fields and the circuits; not thread-safe.
+ * Requests the votes of one target's branches until all have voted, the target is unreachable, or the round times out.
+ * It takes the result of a call and returns the next step. Pure except for its own fields and the circuits; not
+ * thread-safe.
  *
- * <p>An instance that holds its branches open is looked for less long than a participant, of which another instance may
- * be about to come up: what comes up under its name has nothing of what it held.
+ * <p>An instance that holds branches open is retried for a shorter time than a participant. Another instance of a
+ * participant may be about to start, but a restarted instance has lost the branches that it held.
  */
 final class VotePlan {
 
     private static final Duration FIRST_WAIT = Duration.ofMillis(50);
     private static final Duration LONGEST_WAIT = Duration.ofSeconds(1);
 
-    /** How long one instance is looked for, counted from the start of the first call that did not reach it. */
+    /** How long a specific instance is retried, from the start of the first call that did not reach it. */
     static final Duration HOLDER_GONE_AFTER = Duration.ofMillis(500);
 
-    /** No call to one instance is shorter because its lease is about to end. */
+    /** The minimum timeout of a call to a specific instance, even if its lease is about to expire. */
     private static final Duration SHORTEST_CALL = Duration.ofSeconds(1);
 
-    /** What is to be done next. */
+    /** The next step to execute. */
     sealed interface Step {
 
-        /** Ask these; {@link #ended} or {@link #broken} must follow. */
+        /** Request these votes; {@link #ended} or {@link #broken} must follow. */
         record Post(String base, @Nullable String instance, List<BranchKey> branches, Duration within)
                 implements Step {}
 
         record Pause(long nanos) implements Step {}
 
-        /** Over, for want of a way to the target. */
+        /** Finished: the target is unreachable. */
         record Unreachable(VoteEvent.Unreachable news) implements Step {}
 
-        /** Over: all have voted, or the time is up. */
+        /** Finished: all branches have voted, or the round timed out. */
         record Over() implements Step {}
     }
 
@@ -61,7 +62,11 @@ final class VotePlan {
     private @Nullable Long unreachedSince;
     private @Nullable String outOfReach;
 
-    /** @param end by the monotonic clock that every other call speaks of */
+    /**
+     * Creates the plan for one target.
+     *
+     * @param end the deadline, on the monotonic clock that the other methods use
+     */
     VotePlan(
             TransactionId id,
             Target target,
@@ -81,7 +86,11 @@ final class VotePlan {
         this.patience = target.instance() == null ? nanos : Math.min(nanos, HOLDER_GONE_AFTER.toNanos());
     }
 
-    /** @param state where the target's instances are looked up */
+    /**
+     * Returns the next step.
+     *
+     * @param state the state in which the target's instances are looked up
+     */
     Step next(CoordinatorState state, long nanos, long now) {
         while (true) {
             if (outOfReach != null) {
@@ -107,7 +116,10 @@ final class VotePlan {
         }
     }
 
-    /** An instance that has fallen silent is out of reach when its lease is over, whatever time is left. */
+    /**
+     * Returns a call's timeout. An unresponsive instance is unreachable once its lease expires, even if the round has
+     * time left.
+     */
     private Duration within(CoordinatorState state, long left) {
         Instance one =
                 target.instance() == null ? null : state.directory().find(target.participant(), target.instance());
@@ -132,15 +144,15 @@ final class VotePlan {
         rest(true, state, nanos);
     }
 
-    /** The call has failed in a way that says nothing of the target. */
+    /** Records that the call failed for a reason that implies nothing about the target. */
     void broken() {
         circuits.release(target);
     }
 
     /**
-     * The call has ended.
+     * Records the result of a call.
      *
-     * @return the votes that it brought
+     * @return the votes in the response
      */
     List<VoteEvent.Voted> ended(Step.Post post, CallResult result, CoordinatorState state, long nanos, long now) {
         judge(post.base(), result, now);
@@ -154,7 +166,10 @@ final class VotePlan {
         return voted;
     }
 
-    /** Silence is held against nobody here: preparing may take its time, and decisions must not wait for that. */
+    /**
+     * Updates the circuit and the rotation. A timeout does not count against the circuit: preparing can be slow, and
+     * must not delay the delivery of decisions.
+     */
     private void judge(String base, CallResult result, long now) {
         switch (result) {
             case CallResult.Answered answered -> {
@@ -212,7 +227,7 @@ final class VotePlan {
         }
     }
 
-    /** Another instance that was not tried yet is tried without a pause. */
+    /** Sets the pause before the next attempt. There is none while another instance has not been tried. */
     private void rest(boolean failed, CoordinatorState state, long nanos) {
         if (open.isEmpty()) {
             return;
@@ -223,7 +238,7 @@ final class VotePlan {
         }
         pause = waitNanos;
         if (target.instance() != null && unreachedSince != null) {
-            // The last look is when its time is up, not after that.
+            // Make the last attempt when the time limit is reached, not later.
             pause = Math.clamp(unreachedSince + patience - nanos, 1, pause);
         }
         waitNanos = Math.min(2 * waitNanos, LONGEST_WAIT.toNanos());

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Which queue is to be looked at next, and when (milliseconds since the epoch). Not thread-safe. */
+/** Orders the target queues by the time of their next check, in milliseconds since the epoch. Not thread-safe. */
 final class WakeOrder {
 
     private final Map<Target, Wake> wakes = new HashMap<>();
@@ -22,18 +22,22 @@ final class WakeOrder {
         }
     }
 
-    /** The first one whose time has come; it stays until it has another time. */
+    /** Returns the first target that is due, if any. It stays due until it is rescheduled. */
     @Nullable
     Target due(long now) {
         return first() <= now && !order.isEmpty() ? order.first().target() : null;
     }
 
-    /** When the first one is due; the greatest number if there is none. */
+    /** Returns when the first target is due, or {@link Long#MAX_VALUE} if there is none. */
     long first() {
         return order.isEmpty() ? Long.MAX_VALUE : order.first().at();
     }
 
-    /** @param at instead of the time that it had; the greatest number for never */
+    /**
+     * Schedules a target.
+     *
+     * @param at replaces its previous time; {@link Long#MAX_VALUE} means never
+     */
     void put(Target target, long at) {
         Wake before = wakes.get(target);
         if (before != null && before.at() == at) {

@@ -1,6 +1,6 @@
 /**
- * Asks participants for votes and tells them decisions that have been applied. Decides nothing. What is due when is
- * pure ({@code DeliveryPlan}), threads are in {@code Dispatcher}, HTTP is in {@code dispatch.http}.
+ * Vote requests and the delivery of applied decisions to participants. This package decides no outcomes. Scheduling is
+ * pure ({@code DeliveryPlan}), threads are in {@code Dispatcher}, and HTTP is in {@code dispatch.http}.
  */
 @NullMarked
 package dev.concordat.coordinator.dispatch;

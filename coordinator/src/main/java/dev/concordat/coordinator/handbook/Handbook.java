@@ -19,13 +19,13 @@ import org.commonmark.renderer.html.HtmlRenderer;
 import org.commonmark.renderer.text.TextContentRenderer;
 import org.jspecify.annotations.Nullable;
 
-/** Pages of the repository's {@code docs}, as HTML. Safe for use by many threads. */
+/** Renders the pages of the repository's {@code docs} directory as HTML. Thread-safe. */
 final class Handbook {
 
-    /** Where they are served, each by the name of its file. */
+    /** The path under which each page is served by its file name. */
     static final String PAGES = "/concordat/docs/";
 
-    /** Has a section for each problem, under its slug. */
+    /** The page that has a section for each problem, headed by its slug. */
     private static final String PROBLEMS = "problems.md";
 
     private static final Pattern NAME = Pattern.compile("[a-z-]+\\.md");
@@ -38,11 +38,11 @@ final class Handbook {
             HtmlRenderer.builder().extensions(EXTENSIONS).escapeHtml(true).build();
     private final TextContentRenderer plain = TextContentRenderer.builder().build();
 
-    /** Where the Markdown comes from. */
+    /** The source of the Markdown files. */
     @FunctionalInterface
     interface Files {
 
-        /** The file of that name, or null if there is none. */
+        /** Opens the named file, or returns null if there is none. */
         @Nullable
         InputStream open(String name);
     }
@@ -51,25 +51,25 @@ final class Handbook {
         this.files = files;
     }
 
-    /** The pages in this jar. */
+    /** Returns the handbook of the pages in this jar. */
     static Handbook ofThisBuild() {
         return new Handbook(name -> Handbook.class.getResourceAsStream("/concordat-docs/" + name));
     }
 
     /**
-     * Something to read.
+     * A rendered page.
      *
-     * @param title without markup
+     * @param title plain text
      * @param body HTML
      */
     record Page(String title, String body) {}
 
-    /** Of that file name; empty if there is none. */
+    /** Returns the page with the given file name; empty if there is none. */
     Optional<Page> page(String name) {
         return read(name).map(document -> rendered(document, name));
     }
 
-    /** What {@code docs/problems.md} says of a problem; empty if it is none. */
+    /** Returns a problem's section of {@code docs/problems.md}; empty if the slug is unknown. */
     Optional<Page> problem(String slug) {
         return read(PROBLEMS)
                 .flatMap(document -> section(document, slug))
@@ -82,7 +82,7 @@ final class Handbook {
         return new Page(first == null ? name : plain.render(first).strip(), html.render(document));
     }
 
-    /** The heading with that text and all that is below it. */
+    /** Returns the heading with the given text and the content below it. */
     private Optional<Node> section(Node document, String title) {
         Node next = document.getFirstChild();
         while (next != null && !(isHeading(next) && plain.render(next).strip().equals(title))) {

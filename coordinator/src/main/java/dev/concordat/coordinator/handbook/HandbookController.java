@@ -17,7 +17,9 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.util.HtmlUtils;
 
-/** Shows what a problem means and what to do about it, and the pages for operators. Anybody may read them. Made for the first who does. */
+/**
+ * Serves the problem descriptions and the operator documentation, without authentication. Created on the first request.
+ */
 @Controller
 @Lazy
 final class HandbookController {

@@ -6,15 +6,20 @@ import org.commonmark.node.Image;
 import org.commonmark.node.Link;
 import org.commonmark.node.Node;
 
-/** Makes links of the repository links of this node; those to files that a node does not serve become text, or go. */
+/**
+ * Rewrites repository links to links on this node. Links to files that a node does not serve become plain text, and
+ * images are removed.
+ */
 final class Links extends AbstractVisitor {
 
     private final String page;
     private final Predicate<String> served;
 
     /**
-     * @param page that they stand on
-     * @param served whether a page of that name is there
+     * Creates the visitor.
+     *
+     * @param page the page that contains the links
+     * @param served whether a page with a given name exists
      */
     Links(String page, Predicate<String> served) {
         this.page = page;

@@ -1,4 +1,4 @@
-/** The pages of docs that come with this build, for people. Knows nothing of transactions. */
+/** The documentation pages that ship with this build, served as HTML. This package does not depend on transactions. */
 @NullMarked
 package dev.concordat.coordinator.handbook;
 

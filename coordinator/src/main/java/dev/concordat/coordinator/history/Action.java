@@ -15,7 +15,7 @@ import org.springframework.data.annotation.Id;
 import org.springframework.data.relational.core.mapping.Column;
 import org.springframework.data.relational.core.mapping.Table;
 
-/** What an operator did, as it is written down. */
+/** An operator action as stored in the history. */
 @Table("history_action")
 record Action(
         @Id String id,
@@ -38,7 +38,7 @@ record Action(
         reason = storable(reason);
     }
 
-    /** PostgreSQL has every character but one. */
+    /** Replaces NUL, the only character that PostgreSQL cannot store. */
     private static @Nullable String storable(@Nullable String text) {
         return text == null ? null : text.replace('\0', '\uFFFD');
     }
@@ -58,8 +58,8 @@ record Action(
                                 "", at, RESOLVE, said.operator(), transaction, branch, outcome, null, said.reason());
                     }
                     case Command.RecordAction other -> {
-                        // Decisions of somebody else's transaction are told in this way; their subject is the
-                        // transaction.
+                        // An operator's decision on another principal's transaction arrives this way, with the
+                        // transaction as its subject.
                         boolean isDecision = DECISIONS.contains(other.action());
                         yield new Action(
                                 "",
@@ -76,7 +76,10 @@ record Action(
         return unnamed.named();
     }
 
-    /** With the same identifier, whoever writes it down and however often: its time, and a digest of what was done. */
+    /**
+     * Returns a copy with an id derived from the action's time and a digest of its content, so that every node and
+     * every retry writes the same id.
+     */
     private Action named() {
         String what = String.join("\n", action, "" + operator, "" + transaction, "" + branch, "" + subject);
         byte[] digest = sha256(what.getBytes(StandardCharsets.UTF_8));

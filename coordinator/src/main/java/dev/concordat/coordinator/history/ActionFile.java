@@ -17,8 +17,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What operators did and no history has yet, over restarts of this node: its log may be cut before the history's database is
- * back. Thread-safe. A file that cannot be written or read is told and does no other harm.
+ * Stores the operator actions that are not in the history yet, so that they survive a restart of this node. Its log may
+ * be compacted before the history database is available again. A failure to read or write the file is only logged.
+ * Thread-safe.
  */
 final class ActionFile {
 
@@ -47,7 +48,11 @@ final class ActionFile {
         return kept;
     }
 
-    /** @param unrecorded asked in turn, so that the last who keeps them keeps the newest */
+    /**
+     * Saves the actions if they changed.
+     *
+     * @param unrecorded read under the lock, so that the last writer saves the newest list
+     */
     synchronized void keep(Supplier<List<Action>> unrecorded) {
         List<Action> actions = unrecorded.get();
         if (actions.equals(kept)) {

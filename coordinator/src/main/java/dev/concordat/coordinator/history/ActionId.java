@@ -3,16 +3,16 @@ package dev.concordat.coordinator.history;
 import dev.concordat.protocol.TransactionId;
 
 /**
- * Names what an operator did once, whoever writes it down. Ordered by when it was done.
+ * Identifies an operator action, regardless of which node records it. Ids sort by the time of the action.
  *
- * @param value in the form of a transaction's identifier
+ * @param value in the format of a transaction id
  */
 record ActionId(String value) {
 
     /**
-     * Reads an identifier in any case.
+     * Parses an id, ignoring case.
      *
-     * @throws IllegalArgumentException if it has not the form of one
+     * @throws IllegalArgumentException if it is malformed
      */
     static ActionId parse(String text) {
         return new ActionId(TransactionId.parse(text).value());

@@ -4,11 +4,11 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of what operators did, newest first. Absent criteria match everything.
+ * A query for one page of operator actions, newest first. Absent criteria match everything.
  *
- * @param done when it was done
- * @param action its kind
- * @param after the last action of the page before
+ * @param done the time range of the action
+ * @param action the kind of action
+ * @param after the last action of the previous page
  */
 record ActionSearch(
         Span done,

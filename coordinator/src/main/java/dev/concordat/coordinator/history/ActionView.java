@@ -4,17 +4,17 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wire record: what an operator did.
+ * The API representation of an operator action.
  *
- * @param id for {@code after}
+ * @param id the value for {@code after}
  * @param at log time
- * @param action {@code resolve}, {@code retry}, or what was done to the cluster
- * @param operator who did it, where that is known
- * @param transaction to which it was done
- * @param branch to which it was done
- * @param outcome what the operator said had become of the branch
- * @param subject to which node or else it was done
- * @param reason why, in the operator's words
+ * @param action {@code resolve}, {@code retry}, or a cluster action
+ * @param operator the operator's name, if known
+ * @param transaction the affected transaction
+ * @param branch the affected branch
+ * @param outcome the branch outcome that the operator recorded
+ * @param subject the affected node or other target
+ * @param reason the operator's reason
  */
 record ActionView(
         String id,

@@ -13,24 +13,24 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What has ended and is to be written down, while this node leads. Bounded: whatever finds no room is found in the state
- * later. Thread-safe, and nobody ever waits here for a database.
+ * Queues completed transactions for the history while this node is the leader. The queue is bounded, and transactions
+ * that do not fit are read from the state later. Thread-safe; no method waits for a database.
  */
 public final class Backlog implements LogObserver {
 
     /** About ten megabytes. */
     private static final int CAPACITY = 10_000;
 
-    /** Of operators, who are people. */
+    /** A small limit, because operators act manually. */
     private static final int MOST_ACTIONS = 1_000;
 
-    /** What comes next. The parts in their order leave nothing out. */
+    /** The next unit to write. Processed in order, the parts omit nothing. */
     sealed interface Part {
 
-        /** Log time from which this part waits. */
+        /** Returns the log time since which this part has been waiting. */
         LogTime since();
 
-        /** All that the state remembers and that is not written down. */
+        /** All transactions that the state retains and that are not in the history yet. */
         record All(CoordinatorState state) implements Part {
             @Override
             public LogTime since() {
@@ -39,9 +39,9 @@ public final class Backlog implements LogObserver {
         }
 
         /**
-         * These, in the order in which they ended.
+         * The given transactions, in order of completion.
          *
-         * @param until nothing else that ended before it is missing
+         * @param until no other transaction that completed before this time is missing
          */
         record Ended(List<Finished> transactions, LogTime until) implements Part {
             @Override
@@ -55,7 +55,7 @@ public final class Backlog implements LogObserver {
     private final @Nullable ActionFile file;
     private final Deque<Finished> ended = new ArrayDeque<>();
 
-    /** On every node, whether it leads or not: what an operator does may be that another one leads. */
+    /** Kept on every node, leader or not, because an operator action may itself transfer leadership. */
     private final Deque<Action> acted = new ArrayDeque<>();
 
     private CoordinatorState latest = CoordinatorState.empty();
@@ -63,13 +63,17 @@ public final class Backlog implements LogObserver {
     private boolean leads;
     private boolean missed;
 
-    /** @param file with what operators did before this node was restarted; it may meet the same again in its log */
+    /**
+     * Creates a backlog.
+     *
+     * @param file holds the operator actions from before this node restarted, which the log may replay again
+     */
     Backlog(ActionFile file) {
         this(CAPACITY, file);
         file.read().forEach(this::add);
     }
 
-    /** Without a memory of earlier lives. */
+    /** Creates a backlog that keeps nothing across restarts. */
     Backlog(int capacity) {
         this(capacity, null);
     }
@@ -101,14 +105,17 @@ public final class Backlog implements LogObserver {
     }
 
     private void add(Action action) {
-        acted.remove(action); // It is in the log once more that is read at a start.
+        acted.remove(action); // The log replay at startup may repeat it.
         if (acted.size() == MOST_ACTIONS) {
             acted.remove();
         }
         acted.add(action);
     }
 
-    /** The state at this moment is kept: what is in it may be forgotten before a database can be asked what it lacks. */
+    /**
+     * Keeps the current state, whose transactions may be forgotten before the database can be queried for the missing
+     * ones.
+     */
     @Override
     public synchronized void leading(long term) {
         clear();
@@ -128,7 +135,7 @@ public final class Backlog implements LogObserver {
         unread = null;
     }
 
-    /** Takes what comes next; null if this node does not lead. */
+    /** Removes and returns the next part; null if this node is not the leader. */
     synchronized @Nullable Part take(int limit) {
         if (!leads) {
             return null;
@@ -151,14 +158,17 @@ public final class Backlog implements LogObserver {
     }
 
     /**
-     * A part that could not be written, to be tried again: of a newer state, once more has ended than there is room for here.
-     * So an old state and what it alone remembers is not kept for as long as a database is away.
+     * Returns the part with which to retry a failed write. After a queue overflow it is based on the latest state, so
+     * that an old state and the transactions that only it retains do not stay in memory for a whole database outage.
      */
     synchronized Part again(Part part) {
         return missed && part instanceof Part.All ? new Part.All(latest) : part;
     }
 
-    /** What operators did and nobody has {@linkplain #recorded recorded} from here; nothing if this node does not lead. */
+    /**
+     * Returns the operator actions that this node has not {@linkplain #recorded recorded}; empty unless it is the
+     * leader.
+     */
     synchronized List<Action> actions() {
         return leads ? unrecorded() : List.of();
     }
@@ -167,14 +177,17 @@ public final class Backlog implements LogObserver {
         return List.copyOf(acted);
     }
 
-    /** Keeps what operators did and nobody has recorded from here, whoever leads, for after a restart. Waits for the disk. */
+    /**
+     * Saves the operator actions that this node has not recorded, leader or not, so that they survive a restart. Blocks
+     * on disk I/O.
+     */
     void keepActions() {
         if (file != null) {
             file.keep(this::unrecorded);
         }
     }
 
-    /** What the log will not tell again. */
+    /** Saves the operator actions, which the log will not replay after the snapshot. */
     @Override
     public void beforeSnapshot() {
         keepActions();
@@ -184,17 +197,17 @@ public final class Backlog implements LogObserver {
         acted.removeIf(Set.copyOf(actions)::contains);
     }
 
-    /** Whether so many wait, or something that no queue holds. */
+    /** Whether at least {@code many} transactions are queued, or some must be read from the state. */
     synchronized boolean isPressing(int many) {
         return unread != null || missed || ended.size() >= many;
     }
 
-    /** The newest state that was applied here. */
+    /** Returns the latest state applied on this node. */
     synchronized CoordinatorState latest() {
         return latest;
     }
 
-    /** Since when something waits here; null if nothing does. */
+    /** Returns the log time since which the oldest item has been waiting; null if there is none. */
     synchronized @Nullable LogTime waitingSince() {
         if (unread != null) {
             return unread.now();

@@ -13,7 +13,7 @@ import java.util.Locale;
 import java.util.Set;
 import org.springframework.jdbc.core.simple.JdbcClient;
 
-/** The partitions of {@code history_transaction}: one for each day on which a transaction was created. For one thread. */
+/** Manages the partitions of {@code history_transaction}, one per day of transaction creation. Not thread-safe. */
 final class Days {
 
     private static final String PREFIX = "history_transaction_";
@@ -28,19 +28,19 @@ final class Days {
         this.database = database;
     }
 
-    /** Makes the partitions in which these belong. */
+    /** Creates the partitions for these rows. */
     void makeFor(Collection<Row> rows) {
         rows.stream().map(row -> dayOf(row.view().createdAt())).distinct().forEach(this::make);
     }
 
-    /** Makes the partitions of the days to come, so that no midnight waits for one. */
+    /** Creates the partitions for the next days, so that writes at midnight do not wait for one. */
     void makeAhead(Instant now) {
         for (int day = 0; day <= AHEAD; day++) {
             make(dayOf(now).plusDays(day));
         }
     }
 
-    /** Somebody else may have dropped one. */
+    /** Clears the cache of partitions, because another process may have dropped one. */
     void forget() {
         known.clear();
     }
@@ -57,8 +57,8 @@ final class Days {
     }
 
     /**
-     * Drops the days of which everything ended earlier. Where something ended later, or where days are too long, the rows
-     * go one by one.
+     * Drops the partitions whose transactions all ended before the given time. Deletes individual rows if a partition
+     * has later ones, or if whole days are too coarse for the retention period.
      */
     void purge(Instant endedBefore, boolean byDays) {
         for (LocalDate day : existing()) {
@@ -116,12 +116,12 @@ final class Days {
         return firstAt(startOf(day)).value();
     }
 
-    /** The first identifier that a moment can have. */
+    /** Returns the smallest transaction id with the given timestamp. */
     static TransactionId firstAt(Instant moment) {
         return TransactionId.of(moment.toEpochMilli(), new byte[TransactionId.RANDOM_BYTES]);
     }
 
-    /** Whether something that is kept so long can go by whole days. */
+    /** Whether the retention period is long enough to purge by whole days. */
     static boolean areShortAgainst(Duration keep) {
         return keep.compareTo(Duration.ofDays(1)) >= 0;
     }

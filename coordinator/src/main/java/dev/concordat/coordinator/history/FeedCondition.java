@@ -8,7 +8,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.NestedExceptionUtils;
 
-/** Whether the database takes what is written. Says so once when that changes. Thread-safe. */
+/** Tracks whether the history database accepts writes, and logs each change once. Thread-safe. */
 final class FeedCondition {
 
     private static final Logger log = LoggerFactory.getLogger(FeedCondition.class);
@@ -18,9 +18,9 @@ final class FeedCondition {
     private static final int MAX_REASON = 300;
 
     /**
-     * Why nothing can be written.
+     * An outage of the database.
      *
-     * @param pause before the next attempt
+     * @param pause the delay before the next attempt
      */
     record Away(Instant since, String reason, Duration pause) {}
 
@@ -31,13 +31,13 @@ final class FeedCondition {
         this.clock = clock;
     }
 
-    /** Null while all is well, as far as is known. */
+    /** Returns the current outage, or null if none is known. */
     @Nullable
     Away away() {
         return away;
     }
 
-    /** Notes a failure, and says how long to wait before the next attempt. */
+    /** Records a failure and returns the delay before the next attempt. */
     Duration failed(Throwable failure) {
         Away before = away;
         String reason = reasonOf(failure);
@@ -65,7 +65,7 @@ final class FeedCondition {
         }
     }
 
-    /** What the database or the network said, without what was sent to it. */
+    /** Returns the database or network error, without the data that was sent. */
     private static String reasonOf(Throwable failure) {
         Throwable cause = NestedExceptionUtils.getMostSpecificCause(failure);
         String said = cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();

@@ -3,10 +3,10 @@ package dev.concordat.coordinator.history;
 import dev.concordat.coordinator.loop.Loop;
 import java.time.Duration;
 
-/** Feeds the history as long as the node runs, on a thread of its own. */
+/** Writes the history on a dedicated thread for as long as the node runs. */
 final class FeedLoop implements AutoCloseable {
 
-    /** So that what ends in quick succession is written together. */
+    /** A pause that batches transactions which complete in quick succession. */
     private static final Duration GATHERING = Duration.ofMillis(200);
 
     private final Feeder feeder;

@@ -13,15 +13,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes down what has ended, step by step, on one thread. What failed is done again, and whatever is done twice, by this
- * node or by two, changes nothing: so no step needs to know how the one before it came out.
+ * Writes completed transactions to the history in steps, on one thread. A failed step is retried. Writes are
+ * idempotent, even across nodes, so no step needs to know the outcome of the previous one.
  */
 final class Feeder {
 
-    /** Transactions in one statement. */
+    /** Transactions per statement. */
     static final int BATCH = 500;
 
-    /** How long an abort may wait for its acknowledgements, and the position for its next row, before they are written. */
+    /**
+     * How long an abort may await its acknowledgements before it is written, and how long the position may await a new
+     * row.
+     */
     private static final Duration QUIET = Duration.ofMinutes(1);
 
     private static final Duration RETRY_OF_PURGE = Duration.ofMinutes(1);
@@ -44,9 +47,9 @@ final class Feeder {
     }
 
     /**
-     * One step. If it throws, the next one begins with the same.
+     * Runs one step. If it throws, the next step retries the same part.
      *
-     * @return whether the next one should follow at once
+     * @return whether the next step should follow immediately
      */
     boolean step() {
         Part part = underWay == null ? backlog.take(BATCH) : backlog.again(underWay);
@@ -85,10 +88,13 @@ final class Feeder {
         }
     }
 
-    /** Whoever wrote before got to a position that is true of every node; from there on the state knows what is missing. */
+    /**
+     * Writes the missing transactions from the state, starting at the stored position, which is valid whichever node
+     * wrote it.
+     */
     private void catchUp(CoordinatorState state) {
         if (state.now().equals(LogTime.ZERO)) {
-            return; // A new cluster: nothing has ended, and nothing is missing.
+            return; // A new cluster: nothing has completed or is missing.
         }
         LogTime written = store.writtenUntil();
         LogTime remembered = Remembered.since(state);
@@ -99,7 +105,7 @@ final class Feeder {
             store.skip(written, new GapView(lostFrom, remembered.instant()), remembered);
             written = remembered;
         }
-        // A restored cluster may be behind what the lost one had written.
+        // A restored cluster may be behind the position that the lost cluster wrote.
         LogTime since = LogTime.min(written, state.now());
         Iterator<Finished> ended = state.table().finishedSince(since).iterator();
         while (ended.hasNext()) {
@@ -114,7 +120,9 @@ final class Feeder {
         abortsUntil = LogTime.ZERO;
     }
 
-    /** The coordinators may forget an abort that nobody acknowledges, and no effect will ever say that it has ended. */
+    /**
+     * Writes unacknowledged aborts, which the coordinators may forget without any effect reporting their completion.
+     */
     private void writeUnacknowledged(CoordinatorState state) {
         LogTime until = state.now().minus(quiet(state));
         if (until.isBefore(abortsUntil.plus(quiet(state)))) {
@@ -137,19 +145,21 @@ final class Feeder {
         if (now.isBefore(nextPurge)) {
             return;
         }
-        // If it fails, what waits is written first.
+        // If the purge fails, pending writes go first.
         nextPurge = now.plus(RETRY_OF_PURGE);
         store.purge(now.minus(keep));
         nextPurge = now.plus(pauseOfPurge());
     }
 
-    /** An hour for days, less for less. */
+    /** Returns the purge interval: an hour, or less if the retention period is under a day. */
     private Duration pauseOfPurge() {
         Duration part = keep.dividedBy(24);
         return part.compareTo(Duration.ofHours(1)) < 0 ? part : Duration.ofHours(1);
     }
 
-    /** How long the oldest transaction has waited that is not written down, in log time; zero on a node that does not lead. */
+    /**
+     * Returns how long the oldest unwritten transaction has waited, in log time; zero unless this node is the leader.
+     */
     Duration lag() {
         Part part = underWay;
         LogTime since = part == null ? backlog.waitingSince() : part.since();

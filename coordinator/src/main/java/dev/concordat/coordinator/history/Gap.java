@@ -5,7 +5,7 @@ import org.springframework.data.annotation.Id;
 import org.springframework.data.relational.core.mapping.Column;
 import org.springframework.data.relational.core.mapping.Table;
 
-/** A time of which transactions may be missing, as it is written down. */
+/** A stored time range whose transactions may be missing from the history. */
 @Table("history_gap")
 record Gap(
         @Id long id,

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.history;
 import java.time.Instant;
 
 /**
- * Wire record: transactions that were created in this time may be missing. Nobody wrote them down before the coordinators
- * forgot them.
+ * The API representation of a gap. Transactions created in this range may be missing, because the coordinators forgot
+ * them before they were written to the history.
  */
 record GapView(Instant from, Instant to) {}

@@ -19,15 +19,18 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Everything that knows a database; nothing of it is looked at on a node without a history. Needs {@link HistorySettings}. */
+/**
+ * Defines all beans that access the history database. It is skipped on a node without a history. Requires {@link
+ * HistorySettings}.
+ */
 @Configuration(proxyBeanMethods = false)
 @ConditionalOnProperty("concordat.history.url")
 class HistoryConfiguration extends AbstractJdbcConfiguration {
 
-    /** Statements of people's searches. Those that write may be slow, as nobody waits for them. */
+    /** The query timeout for searches. Writes may be slow, because no request waits for them. */
     private static final Duration PATIENCE_OF_READERS = Duration.ofSeconds(5);
 
-    /** Flyway works with two at once. */
+    /** Flyway uses two connections concurrently. */
     private static final int CONNECTIONS_TO_WRITE = 2;
 
     private static final int CONNECTIONS_TO_READ = 3;
@@ -92,7 +95,7 @@ class HistoryConfiguration extends AbstractJdbcConfiguration {
         return new HistoryHealth(feeder, condition);
     }
 
-    /** Not asked of the database, which may be away. */
+    /** Returns a fixed dialect, because detecting it needs the database, which may be unavailable. */
     @Bean
     @Override
     public JdbcDialect jdbcDialect(NamedParameterJdbcOperations operations) {

@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Shows what has ended, long after the coordinators have forgotten it. */
+/** Serves completed transactions from the history, long after the coordinators have forgotten them. */
 @RestController
 @RequestMapping("/v1/history")
 @Tag(name = "History")

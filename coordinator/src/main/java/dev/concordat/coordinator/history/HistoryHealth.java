@@ -3,7 +3,7 @@ package dev.concordat.coordinator.history;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 
-/** Whether the history is written. Part of no group: a node does all that it has to without one. */
+/** Reports whether the history is being written. It is in no health group, because a node works without the history. */
 final class HistoryHealth implements HealthIndicator {
 
     private final Feeder feeder;

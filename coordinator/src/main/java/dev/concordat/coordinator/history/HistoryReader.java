@@ -5,25 +5,25 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches what was written down. Methods block, for a few seconds at most; safe for use by many threads.
+ * Searches the history. Methods block for a few seconds at most. Thread-safe.
  *
- * <p>All of them throw a {@link dev.concordat.coordinator.web.ProblemException} where there is no history, or where its
- * database does not answer.
+ * <p>All methods throw a {@link dev.concordat.coordinator.web.ProblemException} if there is no history or its database
+ * does not respond.
  */
 interface HistoryReader {
 
     /**
      * A transaction that was found.
      *
-     * @param owner the principal whom it belongs to; null if it belongs to nobody
+     * @param owner the owning principal; null if there is none
      */
     record Found(HistoryView transaction, @Nullable String owner) {}
 
     /**
      * One page of transactions.
      *
-     * @param next what to give as {@code after} for the following page; absent on the last one
-     * @param gaps absent if there is none in the time that was searched
+     * @param next the value of {@code after} for the next page; absent on the last page
+     * @param gaps absent if the searched time range has none
      */
     record HistoryPage(
             List<HistoryView> items,
@@ -31,9 +31,9 @@ interface HistoryReader {
             @Nullable List<GapView> gaps) {}
 
     /**
-     * One page of operators' actions.
+     * One page of operator actions.
      *
-     * @param next what to give as {@code after} for the following page; absent on the last one
+     * @param next the value of {@code after} for the next page; absent on the last page
      */
     record ActionPage(List<ActionView> items, @Nullable String next) {}
 

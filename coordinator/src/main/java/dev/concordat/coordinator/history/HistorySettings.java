@@ -5,12 +5,12 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the history is, and for how long.
+ * The history's database connection and retention period.
  *
- * @param cluster whose history it is
- * @param url JDBC address; it may hold a password
- * @param keep how long a transaction is kept after its end
- * @param actions file of this node for what operators did and is not written there yet
+ * @param cluster the cluster that the history belongs to
+ * @param url JDBC URL; may contain a password
+ * @param keep how long a transaction is kept after it ends
+ * @param actions this node's file for operator actions that are not in the history yet
  */
 public record HistorySettings(
         String cluster,

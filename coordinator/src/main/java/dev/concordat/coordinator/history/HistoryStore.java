@@ -7,37 +7,40 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the history down. Every method blocks, fails with any exception while the database is away, and can be repeated:
- * by this node or another one, at once or later.
+ * Writes the history. Every method blocks, may throw any exception while the database is unavailable, and can be
+ * repeated by any node, concurrently or later.
  */
 interface HistoryStore {
 
-    /** Makes the tables, if they are not as this build needs them. Comes before everything else. */
+    /** Creates or migrates the tables for this version. Must be called first. */
     void prepare();
 
-    /** Everything that ended before this time is written down, or lies in a gap; null if nothing was ever written. */
+    /**
+     * Returns the time before which every completed transaction is stored or lies in a gap; null if nothing was ever
+     * written.
+     */
     @Nullable
     LogTime writtenUntil();
 
     /**
-     * Writes transactions down. One that is known stays as it is, unless this says more of it.
+     * Stores transactions. An existing row is replaced only by one with more information.
      *
-     * @param until with these, everything is written down that ended before
+     * @param until with these transactions, all that completed before this time are stored
      */
     void write(List<? extends Decided> transactions, LogTime until);
 
-    /** Writes down what operators did. What is known stays as it is. */
+    /** Stores operator actions. Existing rows are left unchanged. */
     void record(List<Action> actions);
 
     /**
-     * Records that transactions are lost. Nothing happens if somebody has written further meanwhile.
+     * Records a gap of lost transactions. Does nothing if another writer has advanced the position meanwhile.
      *
-     * @param written as {@link #writtenUntil} said
-     * @param gap when they were created
-     * @param until from when on everything is remembered
+     * @param written the value that {@link #writtenUntil} returned
+     * @param gap the creation times of the lost transactions
+     * @param until the time from which the state retains every transaction
      */
     void skip(@Nullable LogTime written, GapView gap, LogTime until);
 
-    /** Deletes what ended earlier, by whole days where it can, and makes room for the days to come. */
+    /** Deletes the records that ended earlier, by whole days where possible, and creates the next days' partitions. */
     void purge(Instant endedBefore);
 }

@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Wire record: a transaction as it ended; a {@link TransactionView} and what only the history has.
+ * The API representation of a transaction in the history: a {@link TransactionView} plus the history's own fields.
  *
- * @param summary true where the coordinators kept only a summary until it could be written down; else absent
- * @param recordedAt when it was written down
+ * @param summary true if the coordinators had only a summary left when it was written; otherwise absent
+ * @param recordedAt when it was written to the history
  */
 record HistoryView(
         String transaction,

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.web.Problem;
 import dev.concordat.coordinator.web.ProblemException;
 import dev.concordat.protocol.TransactionId;
 
-/** Says how to get one. */
+/** The reader of a node without a history. It throws a problem that explains how to enable one. */
 final class NoHistory implements HistoryReader {
 
     @Override

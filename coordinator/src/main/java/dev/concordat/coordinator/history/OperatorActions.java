@@ -10,8 +10,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What operators did to a transaction, read from its timeline and its branches: the same as was told when they did it, for a
- * node that was not there. Pure.
+ * Reconstructs operator actions from a transaction's timeline and branches, for a node that missed them. The result
+ * equals the effects that were emitted at the time. Pure.
  */
 final class OperatorActions {
 
@@ -39,7 +39,7 @@ final class OperatorActions {
         };
     }
 
-    /** Of the branch with whose name the event begins. */
+    /** Returns the resolution of the branch whose id begins the event's detail. */
     private static @Nullable OperatorActed resolved(Decided transaction, TransactionEvent event) {
         for (Branch branch : transaction.branches().all()) {
             if (branch.resolution() != null && ("" + event.detail()).startsWith(branch.id() + " ")) {

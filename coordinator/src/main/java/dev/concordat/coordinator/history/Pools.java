@@ -4,13 +4,13 @@ import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.time.Duration;
 
-/** Connections to the database of the history: few, and none before somebody needs one. */
+/** Creates the connection pools for the history database. They are small and connect only on demand. */
 final class Pools {
 
     private static final Duration CONNECTING = Duration.ofSeconds(3);
     private static final Duration IDLE = Duration.ofMinutes(1);
 
-    /** Seconds. A database may be slow; what never answers is given up. */
+    /** In seconds. It tolerates a slow database but gives up on one that never responds. */
     private static final String LONGEST_STATEMENT = "60";
 
     private static final String LONGEST_SILENCE = "75";

@@ -21,7 +21,7 @@ import org.springframework.data.relational.core.query.Query;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Reads from PostgreSQL. Safe for use by many threads. */
+/** Reads the history from PostgreSQL. Thread-safe. */
 final class PostgresReader implements HistoryReader {
 
     private static final Logger log = LoggerFactory.getLogger(PostgresReader.class);
@@ -69,7 +69,7 @@ final class PostgresReader implements HistoryReader {
         return search.after() == null ? search.created().to() : search.after().createdAt();
     }
 
-    /** Those in which this page has to leave something out, or null if there are none. */
+    /** Returns the gaps that overlap this page's time range, or null if there are none. */
     private @Nullable List<GapView> gaps(Span shown) {
         Criteria criteria = Criteria.empty();
         if (shown.from() != null) {

@@ -16,10 +16,10 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes to PostgreSQL, a batch with one statement. For one thread of each node. */
+/** Writes the history to PostgreSQL, with one statement per batch. Each node uses it from a single thread. */
 final class PostgresStore implements HistoryStore {
 
-    /** One statement, so that rows and position are there both or not at all, and a slow database is asked once. */
+    /** A single statement, so that the rows and the position are written atomically and in one round trip. */
     private static final String WRITE = """
             with given as (
                 select * from json_to_recordset(:rows::json) as given(id text, name text, status text, reason text,
@@ -47,7 +47,7 @@ final class PostgresStore implements HistoryStore {
             on conflict do nothing
             """;
 
-    /** Of two who find the same gap, one records it. One that begins in another goes on with that. */
+    /** If two writers find the same gap, only one records it. A gap that begins inside another extends that one. */
     private static final String SKIP = """
             with moved as (
                 insert into history_feed as feed (cluster, written_until) values (:cluster, :until)
@@ -80,7 +80,7 @@ final class PostgresStore implements HistoryStore {
         this.views = new Views(clock);
     }
 
-    /** Flyway takes a lock of the database, so that nodes that start at once do this one after the other. */
+    /** Flyway takes a database lock, so nodes that start concurrently migrate one at a time. */
     @Override
     public void prepare() {
         Flyway.configure()
@@ -106,10 +106,10 @@ final class PostgresStore implements HistoryStore {
 
     @Override
     public void write(List<? extends Decided> transactions, LogTime until) {
-        // An identifier that comes twice in a statement is refused: the later state has it.
+        // The statement rejects duplicate ids, so keep the later state of each transaction.
         TreeMap<String, Row> rows = new TreeMap<>();
         transactions.stream().map(transaction -> Row.of(transaction, views)).forEach(row -> rows.put(row.id(), row));
-        // Before the transactions: once those are written, nobody comes back to them.
+        // Record the actions first, because written transactions are never revisited.
         record(transactions.stream()
                 .flatMap(transaction -> OperatorActions.of(transaction).stream())
                 .map(Action::of)
@@ -134,7 +134,7 @@ final class PostgresStore implements HistoryStore {
         }
     }
 
-    /** Nothing that a transaction holds may keep the others from being written. */
+    /** Writes one row, so that one transaction's content cannot keep the others from being written. */
     private void writeAlone(Row row) {
         try {
             put(List.of(row), LogTime.ZERO);

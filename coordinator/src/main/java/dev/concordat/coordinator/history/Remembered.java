@@ -6,19 +6,19 @@ import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.LogTime;
 import java.util.List;
 
-/** What the coordinators' state still knows of transactions that have ended. Pure. */
+/** Queries which ended transactions the coordinators' state still retains. Pure. */
 final class Remembered {
 
     private Remembered() {}
 
-    /** Whatever ended then or later is in the state; of what ended earlier, some may be forgotten. */
+    /** Returns the time from which all completed transactions are in the state. Earlier ones may be forgotten. */
     static LogTime since(CoordinatorState state) {
         return state.now().minus(state.policy().outcomeRetention());
     }
 
     /**
-     * Those that were decided to abort in that time, and that not every branch has acknowledged. They may be forgotten as
-     * they are, so they are written down before.
+     * Returns the transactions that were decided to abort in the time range and still lack acknowledgements. They may
+     * be forgotten in that state, so the history records them first.
      */
     static List<Decided> abortingSince(CoordinatorState state, LogTime from, LogTime to) {
         return state.table().unfinished().stream()

@@ -9,10 +9,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A transaction as it is written down.
+ * A transaction as stored in the history.
  *
- * @param owner the principal whom it belongs to; null if it belongs to nobody
- * @param rank the greater one of two rows says more: a finished one before one that still aborts, a whole one before a summary
+ * @param owner the owning principal; null if there is none
+ * @param rank higher for a row with more information: finished outranks still aborting, and complete outranks a summary
  */
 record Row(
         String id,
@@ -48,7 +48,7 @@ record Row(
                 view);
     }
 
-    /** What is left of it where the database refuses its texts. */
+    /** Returns a minimal copy, for when the database rejects the row's text values. */
     Row bare() {
         return new Row(
                 id,

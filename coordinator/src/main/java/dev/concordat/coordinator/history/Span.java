@@ -4,10 +4,10 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stretch of time, open where a bound is absent.
+ * A time range, unbounded where a bound is null.
  *
- * @param from in it
- * @param to not in it
+ * @param from inclusive
+ * @param to exclusive
  */
 record Span(@Nullable Instant from, @Nullable Instant to) {
 

@@ -7,12 +7,12 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A page of finished transactions, newest first. Absent criteria match everything.
+ * A query for one page of finished transactions, newest first. Absent criteria match everything.
  *
- * @param created when the transaction was created, by its identifier
- * @param participant of any of its branches
- * @param reader only what this principal may read; null for one who may read everything
- * @param after the last transaction of the page before
+ * @param created the range of the creation time, which is taken from the id
+ * @param participant the participant of any of its branches
+ * @param reader limits the results to those that this principal may read; null for a caller that may read all
+ * @param after the last transaction of the previous page
  */
 record TransactionSearch(
         Span created,

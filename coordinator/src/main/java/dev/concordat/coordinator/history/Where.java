@@ -8,14 +8,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The conditions of a search, without any text of its caller in them. Pure.
+ * The SQL conditions of a search, which never contain the caller's input. Pure.
  *
  * @param conditions SQL
- * @param parameters by the names that they have there
+ * @param parameters the values of its named parameters
  */
 record Where(String conditions, Map<String, Object> parameters) {
 
-    /** Times are compared as identifiers: so only the partitions of their days are read. */
+    /**
+     * Builds the conditions. Times are compared as transaction ids, so that only the partitions of their days are read.
+     */
     static Where of(TransactionSearch search) {
         List<String> conditions = new ArrayList<>(List.of("true"));
         Map<String, Object> parameters = new LinkedHashMap<>();

@@ -1,6 +1,6 @@
 /**
- * What has ended, and what operators did, in a database: to be searched by people. Nothing here decides anything, and
- * nothing that decides waits for it.
+ * A searchable database of finished transactions and operator actions. This package decides nothing, and no decision
+ * waits for it.
  */
 @NullMarked
 package dev.concordat.coordinator.history;

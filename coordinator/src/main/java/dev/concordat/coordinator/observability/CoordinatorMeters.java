@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /**
- * Counts what is applied, and shows what is open. Gauges are computed when somebody scrapes, so a transaction costs the
- * increment of a counter and nothing else.
+ * Registers the counters of completed transactions and the gauges of the current state. Gauges are computed when
+ * scraped, so a transaction costs only a counter increment.
  */
 @Component
 final class CoordinatorMeters implements AppliedListener {
@@ -39,7 +39,7 @@ final class CoordinatorMeters implements AppliedListener {
     private final Counter committed;
     private final Map<AbortReason, Counter> aborted = new EnumMap<>(AbortReason.class);
 
-    /** Several gauges of one scrape ask about the same state. A state that nobody asks about any more is not kept alive. */
+    /** Caches the result for the gauges of one scrape. The reference is weak so that an old state can be collected. */
     private volatile Seen seen = new Seen(new WeakReference<>(null), new Owed(0, null));
 
     private record Seen(WeakReference<CoordinatorState> state, Owed owed) {}
@@ -105,7 +105,7 @@ final class CoordinatorMeters implements AppliedListener {
         return decided == null ? 0 : Math.max(0, clock.millis() - decided.millis()) / 1000.0;
     }
 
-    /** Only a leader knows how far the others are. */
+    /** Returns the slowest member's lag. Only the leader knows the other members' positions. */
     static long followerLag(LogStatus status) {
         long lag = 0;
         for (LogStatus.Member member : status.members()) {

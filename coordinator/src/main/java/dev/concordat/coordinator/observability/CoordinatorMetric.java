@@ -5,7 +5,10 @@ import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.docs.MeterDocumentation;
 import org.jspecify.annotations.Nullable;
 
-/** The meters that every coordinator node has, beside those of Spring, Tomcat and the JVM. {@code docs/metrics.md} is made of it. */
+/**
+ * The meters of every coordinator node, in addition to those of Spring, Tomcat and the JVM. {@code docs/metrics.md} is
+ * generated from this enum.
+ */
 public enum CoordinatorMetric implements MeterDocumentation {
     COMPLETED(
             "concordat.transactions.completed",
@@ -63,11 +66,11 @@ public enum CoordinatorMetric implements MeterDocumentation {
             "Free bytes in the old generation below which this node, as leader, rejects new"
                     + " transactions; -1 before the first check");
 
-    /** What a meter is divided by. */
+    /** The tags of the meters. */
     public enum Tag implements KeyName {
         /** {@code commit} or {@code abort}. */
         DECISION("decision"),
-        /** Why it was aborted, else {@code none}. */
+        /** The abort reason, or {@code none}. */
         REASON("reason"),
         /** {@code applied} or {@code failed}. */
         RESULT("result");

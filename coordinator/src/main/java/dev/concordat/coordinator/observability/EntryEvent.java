@@ -7,7 +7,7 @@ import jdk.jfr.Label;
 import jdk.jfr.Name;
 import jdk.jfr.StackTrace;
 
-/** For recordings of the flight recorder; see docs/operations.md. */
+/** A Java Flight Recorder event for one log entry; see docs/operations.md. */
 @Name("dev.concordat.Entry")
 @Label("Entry")
 @Category("Concordat")
@@ -21,7 +21,7 @@ final class EntryEvent extends Event {
     @Label("Applied")
     boolean applied;
 
-    /** Ends it, and writes it if somebody records. */
+    /** Ends the event, and commits it if a recording is running. */
     void end(int size, boolean done) {
         end();
         if (shouldCommit()) {

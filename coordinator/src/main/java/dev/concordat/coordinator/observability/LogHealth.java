@@ -8,7 +8,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;
 
-/** Whether calls should come to this node. Part of readiness only. */
+/** Reports whether this node should receive requests. It is part of the readiness group only. */
 @Component("log")
 final class LogHealth implements HealthIndicator {
 

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** A log whose appends are timed. */
+/** A log decorator that times appends. */
 public final class MeteredLog implements ReplicatedLog {
 
     private final ReplicatedLog log;

@@ -8,28 +8,31 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a probe is told about this node.
+ * The condition that this node reports to health probes.
  *
- * @param detail for a person
+ * @param detail a human-readable explanation
  */
 record NodeCondition(Kind kind, String detail) {
 
-    /** Entries not applied here, beyond which answers of this node are too old to be useful. */
+    /** The number of unapplied entries above which this node's responses are too stale to be useful. */
     static final long FAR_BEHIND = 1_000;
 
     enum Kind {
         READY,
-        /** Waits to be added to a cluster, or was removed from it. */
+        /** The node is waiting to be added to a cluster, or was removed from it. */
         NOT_A_MEMBER,
         /** Its log is being opened, replayed or closed. */
         STARTING,
         /** No leader is known, or the known one is unreachable or cannot commit. */
         NO_LEADER,
-        /** Far behind what the cluster has committed. */
+        /** The node is far behind the cluster's commit index. */
         CATCHING_UP,
-        /** Nothing new can begin for a while: it could not be told from what a restore has lost. */
+        /**
+         * New transactions cannot begin for a while, because they would be indistinguishable from those lost in a
+         * restore.
+         */
         RESTORED,
-        /** Its disk or its memory is nearly full, or its log does not move. */
+        /** Its disk or memory is nearly full, or its log is stuck. */
         SICK;
 
         String wireName() {
@@ -38,8 +41,10 @@ record NodeCondition(Kind kind, String detail) {
     }
 
     /**
-     * @param lostUntil identifiers created up to then may have been decided by a cluster that was lost
-     * @param now this node's clock
+     * Determines the condition.
+     *
+     * @param lostUntil ids created up to this time may have been decided by a cluster that was lost
+     * @param now this node's time
      */
     static NodeCondition of(LogStatus status, NodeVitals vitals, Instant lostUntil, Instant now) {
         @Nullable String stuck = vitals.stuck();

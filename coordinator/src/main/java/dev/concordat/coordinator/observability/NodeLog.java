@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Says when this node begins and ceases to lead. */
+/** Logs when this node gains or loses leadership. */
 @Component
 final class NodeLog implements AppliedListener {
 

@@ -9,10 +9,10 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What participants still owe an acknowledgement of. Pure.
+ * Summarizes the decisions that participants have not acknowledged. Pure.
  *
- * @param hazards that wait for an operator
- * @param oldestDecision that is not carried out everywhere; null if there is none
+ * @param hazards the number of branches with a heuristic outcome, which wait for an operator
+ * @param oldestDecision the time of the oldest decision that some branch has not executed; null if there is none
  */
 record Owed(int hazards, @Nullable LogTime oldestDecision) {
 

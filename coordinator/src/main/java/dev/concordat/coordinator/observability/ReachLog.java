@@ -10,13 +10,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
 
-/** Says once that a participant is out of reach, and once that it is back; on the leader, which calls it. */
+/**
+ * Logs once when a participant becomes unreachable and once when it recovers. Only the leader, which calls it, logs.
+ */
 @Component
 final class ReachLog implements AppliedListener {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ReachLog.class);
 
-    /** Told and read by the thread that applies entries, or under the feed's lock. */
+    /** Accessed only by the thread that applies entries, or under the feed's lock. */
     private boolean leads;
 
     ReachLog(AppliedFeed feed) {

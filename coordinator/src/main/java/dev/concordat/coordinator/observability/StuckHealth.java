@@ -6,7 +6,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.stereotype.Component;
 
-/** Down while the log does not move, which a restart may help. Part of liveness only: nothing else here is mended by one. */
+/**
+ * Reports down while the log is stuck, which a restart may fix. It is part of the liveness group only; a restart fixes
+ * no other condition.
+ */
 @Component("stuck")
 final class StuckHealth implements HealthIndicator {
 

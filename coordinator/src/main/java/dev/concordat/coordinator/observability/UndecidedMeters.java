@@ -7,7 +7,7 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 
-/** Gauges of the prepared branches that wait for a decision. */
+/** Registers the gauges of prepared branches that wait for a decision. */
 @Component
 final class UndecidedMeters {
 

@@ -1,4 +1,4 @@
-/** Health and metrics of this node. Decides nothing. */
+/** This node's health indicators and metrics, which only observe and decide nothing. */
 @NullMarked
 package dev.concordat.coordinator.observability;
 

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import java.time.Duration;
 
-/** How long a commit waits for its branches to acknowledge, at most ({@code concordat.await-limit}). */
+/** The maximum time that a commit waits for its branches to acknowledge ({@code concordat.await-limit}). */
 public record AwaitLimit(Duration duration) {
     public AwaitLimit {
         if (duration.isNegative()) {

@@ -62,7 +62,7 @@ final class BranchController {
         return ResponseEntity.status(isNew ? HttpStatus.CREATED : HttpStatus.OK).body(views.of(branch));
     }
 
-    /** The reply shows the transaction as of this very command, so its last event is what the command did. */
+    /** The reply holds the transaction's state right after this command, so the last event is the command's own. */
     private static boolean wasJustEnlisted(GlobalTransaction transaction) {
         return transaction.timeline().events().getLast().kind() == TransactionEvent.Kind.BRANCH_ENLISTED;
     }

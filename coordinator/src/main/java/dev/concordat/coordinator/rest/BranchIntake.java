@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** Lets branches and addresses in, if their addresses may be called. */
+/** Converts requested branches, and checks callback URLs against the allowed URLs. */
 @Component
 final class BranchIntake {
 
@@ -42,7 +42,7 @@ final class BranchIntake {
                 branch.instance());
     }
 
-    /** The address itself. */
+    /** Returns the URL if it is allowed, and otherwise throws a problem. */
     String checked(String what, String url) {
         String refusal = allowed.refusalOf(url);
         if (refusal != null) {

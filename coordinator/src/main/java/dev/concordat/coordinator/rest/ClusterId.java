@@ -1,4 +1,4 @@
 package dev.concordat.coordinator.rest;
 
-/** The cluster that this node belongs to, as participants are told when they register. */
+/** The id of this node's cluster, which is returned to participants when they register. */
 public record ClusterId(String value) {}

@@ -26,7 +26,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Decides what one caller wants to commit at one moment, all at once, so that it shares a request and an entry. */
+/** Commits several transactions of one caller together, so that they share an HTTP request and a log entry. */
 @RestController
 @Tag(name = "Transactions")
 final class CommitsController {
@@ -72,7 +72,10 @@ final class CommitsController {
         return answers.stream().map(Supplier::get).toList();
     }
 
-    /** Few take more than an entry and a wait, and no other decision has to wait for those. */
+    /**
+     * Defers the result. The few commits that need more than one entry and a wait run on their own threads, so that
+     * they do not delay the other decisions.
+     */
     private Supplier<GroupedAnswer> later(PendingCall<GroupedAnswer> begun) {
         return begun.isUnderWay()
                 ? begun::end

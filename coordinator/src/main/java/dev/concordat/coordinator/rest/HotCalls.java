@@ -9,7 +9,7 @@ import dev.concordat.protocol.PollRequest;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** What each transaction, and each service every few seconds, asks. */
+/** Declares the most frequent requests: those sent for each transaction, or by each service every few seconds. */
 @Configuration(proxyBeanMethods = false)
 class HotCalls {
 

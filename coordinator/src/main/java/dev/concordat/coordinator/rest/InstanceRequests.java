@@ -24,7 +24,7 @@ import org.springframework.stereotype.Component;
 @Component
 final class InstanceRequests implements BodyReaders {
 
-    /** A lease that long outlives any instance. */
+    /** The maximum lease duration, far longer than any instance needs. */
     private static final Duration LONGEST_LEASE = Duration.ofDays(1);
 
     private static final int MAX_DATABASES = 256;
@@ -72,7 +72,7 @@ final class InstanceRequests implements BodyReaders {
                 fields.optionalFlag("idle"));
     }
 
-    /** As lenient as with the response to a callback: one odd result must not lose the others. */
+    /** Parses as leniently as a callback response, so that one malformed result does not discard the others. */
     private static BranchResult result(JsonFields fields) {
         return new BranchResult(
                 fields.anyText("transaction"),

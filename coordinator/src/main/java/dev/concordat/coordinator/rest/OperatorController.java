@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** What operators can do to a transaction that does not end by itself. */
+/** Lets operators retry or resolve a transaction that does not complete automatically. */
 @RestController
 @RequestMapping("/v1/transactions/{id}")
 @Tag(name = "Operators")
@@ -74,7 +74,7 @@ final class OperatorController {
         Resolution wanted = new Resolution(found, body.reason(), operator);
         GlobalTransaction resolved = Rejections.transaction(coordinator.resolve(transaction, branchId, wanted));
         Branch ended = resolved.branches().find(branchId);
-        // Who comes second with other words is answered the same, but is not the one who did it.
+        // A later request with a different resolution gets the same response, but must not be logged as the resolver.
         if (ended != null && wanted.equals(ended.resolution())) {
             LOGGER.atWarn()
                     .addKeyValue("transaction", transaction)

@@ -23,7 +23,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Answers participants in doubt. */
+/** Serves participants' inquiries about the outcomes of in-doubt branches. */
 @RestController
 @Tag(name = "Participants")
 final class OutcomeController {
@@ -54,7 +54,7 @@ final class OutcomeController {
         List<BranchOutcome> answers = new ArrayList<>();
         for (int i = 0; i < inquiries.size(); i++) {
             BranchInquiry asked = inquiries.get(i);
-            // Forgetting is final, so any applied state that shows it is recent enough.
+            // A forgotten transaction stays forgotten, so any applied state that shows this is recent enough.
             boolean forgotten =
                     outcomes.get(i) == Outcome.ABORT && coordinator.applied().isForgotten(asked.transaction());
             answers.add(new BranchOutcome(

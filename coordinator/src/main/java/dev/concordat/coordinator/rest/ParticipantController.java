@@ -29,7 +29,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Keeps the leases of the participants' instances. */
+/** Registers, renews, removes and lists the leases of participant instances. */
 @RestController
 @RequestMapping("/v1/participants")
 @Tag(name = "Participants")
@@ -83,7 +83,7 @@ final class ParticipantController {
                 request.channel(),
                 Objects.requireNonNullElse(request.databases(), List.of()));
         if (!coordinator.canRead(registration)) {
-            // The status of a version without these fields, so that clients need one fallback only.
+            // Same status as from a version without these fields, so that clients need only one fallback.
             throw Problem.INVALID_REQUEST.because(
                     "The fields channel and databases need feature level 5, which the cluster reaches when every node has run a version that supports it. Until then, register with a callback url and without them.");
         }

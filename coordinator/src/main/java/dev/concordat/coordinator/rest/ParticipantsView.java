@@ -19,13 +19,13 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Every participant that has an instance or is owed something, by name. */
+/** The participants that have an instance or an in-doubt branch, sorted by name. */
 record ParticipantsView(List<ParticipantView> participants) {
 
     /**
      * A participant.
      *
-     * @param inDoubt branches that are prepared, hazards, or still to be told of an abort
+     * @param inDoubt number of branches that are prepared, hazards (heuristic outcomes), or awaiting an abort order
      * @param circuit {@code open} while the leader cannot reach it, else {@code closed}; the same on every node
      */
     record ParticipantView(String participant, List<InstanceView> instances, int inDoubt, String circuit) {}
@@ -43,7 +43,11 @@ record ParticipantsView(List<ParticipantView> participants) {
             Instant expiresAt,
             @Nullable String channel) {}
 
-    /** @param clock of this node: log time stands still while nothing is written, leases run out all the same */
+    /**
+     * Builds the view from the state.
+     *
+     * @param clock this node's time, because leases expire even while nothing is written and log time does not advance
+     */
     static ParticipantsView of(CoordinatorState state, Instant clock) {
         LogTime now = LogTime.max(state.now(), new LogTime(clock.toEpochMilli()));
         SortedMap<ParticipantName, Integer> inDoubt = inDoubt(state);
@@ -60,7 +64,7 @@ record ParticipantsView(List<ParticipantView> participants) {
                 .toList());
     }
 
-    /** A participant looks after itself; everybody else who may look sees all. */
+    /** Filters the view for the caller: a viewer sees all participants, and a participant only itself. */
     ParticipantsView asSeenBy(Caller caller) {
         return caller.hasAny(Role.VIEWER)
                 ? this
@@ -94,7 +98,7 @@ record ParticipantsView(List<ParticipantView> participants) {
         return counts;
     }
 
-    /** Whether something may be held in the participant's database until it is told, or looked at. */
+    /** Whether the branch may hold resources in its database until it receives an order or an operator checks it. */
     private static boolean isOwed(GlobalTransaction transaction, Branch branch) {
         return switch (branch.state()) {
             case PREPARED, HAZARD -> true;

@@ -11,13 +11,13 @@ import dev.concordat.coordinator.web.ProblemException;
 import dev.concordat.protocol.Limits;
 import java.util.stream.Collectors;
 
-/** What the API says for each reply of the core. */
+/** Maps the state machine's replies to API results and problems. */
 final class Rejections {
 
     private Rejections() {}
 
     /**
-     * The transaction of an accepted command.
+     * Returns the transaction of an accepted command.
      *
      * @throws ProblemException if the command was rejected
      */

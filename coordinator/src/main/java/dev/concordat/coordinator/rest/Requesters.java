@@ -13,7 +13,7 @@ import dev.concordat.protocol.TraceParent;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
-/** On whose behalf the runtime is asked. */
+/** Derives the {@link Requester} of a runtime call from the HTTP request. */
 final class Requesters {
 
     private Requesters() {}
@@ -22,7 +22,11 @@ final class Requesters {
         return of(request, request.getHeader(TraceParent.NAME));
     }
 
-    /** @param traceparent of what is asked, where a request asks several things */
+    /**
+     * Returns the requester for one part of a request that has several.
+     *
+     * @param traceparent the trace context of that part
+     */
     static Requester of(HttpServletRequest request, @Nullable String traceparent) {
         Caller caller = Callers.of(request);
         String principal = caller.principal() == null ? Header.NO_NAME : caller.principal();
@@ -30,9 +34,10 @@ final class Requesters {
     }
 
     /**
-     * A participant may join, with a branch of its own, what somebody else has begun.
+     * Returns the requester for an enlistment. A participant may enlist its own branch in a transaction that another
+     * principal began.
      *
-     * @throws ProblemException if it is a participant only, and the branch is another one's
+     * @throws ProblemException if the caller is only a participant and the branch belongs to another participant
      */
     static Requester enlisting(HttpServletRequest request, BranchSpec branch) {
         Caller caller = Callers.of(request);
@@ -46,11 +51,12 @@ final class Requesters {
     }
 
     /**
-     * Who speaks for a participant: itself, or whoever has no name of its own.
+     * Resolves the participant that the caller acts as. A caller may act as itself, or as any participant if it has no
+     * name of its own.
      *
-     * @param named as whom the caller speaks, if it says so
-     * @return as whom it speaks; null if nobody says so
-     * @throws ProblemException if it is another participant
+     * @param named the participant named in the request, if any
+     * @return the participant, or null if neither the request nor the credentials name one
+     * @throws ProblemException if the caller may not act as {@code named}
      */
     static @Nullable ParticipantName participant(HttpServletRequest request, @Nullable ParticipantName named) {
         Caller caller = Callers.of(request);

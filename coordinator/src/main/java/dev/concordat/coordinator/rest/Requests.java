@@ -29,7 +29,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** How each request body is read. What is returned is valid in itself: every value has its form and its bounds. */
+/** Parses the bodies of transaction requests. Every value in a result has been checked for format and limits. */
 @Component
 final class Requests implements BodyReaders {
 
@@ -51,7 +51,7 @@ final class Requests implements BodyReaders {
                 ResolveRequest.class, Requests::resolve);
     }
 
-    /** The longest timeout, by the cluster's policy at present. */
+    /** Returns the maximum timeout under the cluster's current policy. */
     private Duration maxLifetime() {
         return coordinator.applied().policy().maxLifetime();
     }
@@ -124,7 +124,7 @@ final class Requests implements BodyReaders {
                 fields.optionalValue("participant", name -> new ParticipantName(name).value()));
     }
 
-    /** Equal branches count once. */
+    /** Reads the branch list and drops duplicates. */
     private @Nullable List<BranchRequest> branches(JsonFields fields) {
         List<BranchRequest> named = fields.optionalList("branches", this::branch);
         if (named == null) {

@@ -36,7 +36,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Begins, decides and shows transactions. */
+/** Begins, commits, aborts and returns transactions. */
 @RestController
 @RequestMapping("/v1/transactions")
 @Tag(name = "Transactions")
@@ -113,14 +113,15 @@ final class TransactionController {
     }
 
     /**
-     * Begins it, and waits for nothing.
+     * Starts a commit without waiting for it.
      *
-     * @param http the request that it came with, alone or among others
+     * @param http the request that carried the commit, alone or in a batch
      */
     PendingCall<TransactionView> beginCommit(
             String id, CommitRequest request, Requester asker, HttpServletRequest http) {
         TransactionId transaction = identifiers.transaction(id);
-        // Whoever sends it asks again as long as he likes; by builds before it that takes a wait in the body.
+        // A client that sends this header repeats the request for as long as it wants to wait. Older versions need the
+        // wait in the body.
         boolean isWatched = AwaitHeader.COMPLETION.equals(http.getHeader(AwaitHeader.NAME));
         Duration await = isWatched || "decision".equals(request.await()) ? Duration.ZERO : awaitLimit.duration();
         CommitOrder order =
@@ -132,9 +133,9 @@ final class TransactionController {
     }
 
     /**
-     * The transaction of a commit that came to one.
+     * Returns the transaction if the decision is to commit.
      *
-     * @throws ProblemException if it did not
+     * @throws ProblemException if the commit was rejected or the transaction was aborted
      */
     static GlobalTransaction committed(Reply reply) {
         GlobalTransaction decided = Rejections.transaction(reply);

@@ -21,8 +21,8 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
 
 /**
- * Lists transactions, newest first, page by page. All or none: part of them would read as if nothing else were in doubt, so
- * clients get no list.
+ * Lists transactions in pages, newest first. A caller sees all or none: a partial list would suggest that nothing else
+ * is in doubt, so the client role cannot list.
  */
 @RestController
 @Tag(name = "Transactions")
@@ -36,7 +36,11 @@ final class TransactionListController {
         this.views = views;
     }
 
-    /** @param next what to give as {@code after} for the following page; absent on the last one */
+    /**
+     * A page of transactions.
+     *
+     * @param next the value of {@code after} for the next page; absent on the last page
+     */
     record Page(List<TransactionView> items, @Nullable String next) {}
 
     @GetMapping("/v1/transactions")

@@ -25,7 +25,7 @@ import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
-/** What callers are shown of the core's values. */
+/** Converts the state machine's values to API response bodies. */
 @Component
 public final class Views {
 
@@ -56,7 +56,7 @@ public final class Views {
                 trace == null ? null : trace.traceId());
     }
 
-    /** Why it was decided to abort, or null if it was not. */
+    /** Returns the abort reason, or null unless the decision is to abort. */
     static @Nullable AbortReason reasonOf(GlobalTransaction transaction) {
         return switch (transaction) {
             case Active active -> null;
@@ -80,15 +80,20 @@ public final class Views {
                 branch.instance());
     }
 
-    /** What is due waits for its turn, or for a participant that is out of reach: it comes now, or later. */
+    /**
+     * Replaces a past time with the current time: an overdue delivery is queued or waits for an unreachable
+     * participant, so it happens now or later.
+     */
     private @Nullable Instant notPast(@Nullable LogTime time) {
         Instant now = clock.instant().truncatedTo(ChronoUnit.MILLIS);
         return time == null || time.instant().isAfter(now) ? instant(time) : now;
     }
 
     /**
-     * @param lostUntil what was created up to then is not decided any more, because of a restore
-     * @param leader address of the node that leads, if it is known
+     * Builds the view of a lease.
+     *
+     * @param lostUntil transactions created up to this time can no longer be decided, because of a restore
+     * @param leader the leader's URL, if known
      */
     LeaseView of(Instance instance, ClusterId cluster, LogTime lostUntil, @Nullable String leader) {
         Duration closed = Duration.ofMillis(lostUntil.millis() - clock.millis());

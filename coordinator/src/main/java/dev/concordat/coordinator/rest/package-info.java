@@ -1,6 +1,6 @@
 /**
- * The REST API (contract.md 2): reads requests strictly, passes them to the runtime, and turns what comes back into views and
- * problem details. Nothing is decided here.
+ * The REST API (contract.md 2). Its controllers parse requests strictly, pass them to the runtime, and convert the
+ * results to views and problem details. They make no decisions.
  */
 @NullMarked
 package dev.concordat.coordinator.rest;

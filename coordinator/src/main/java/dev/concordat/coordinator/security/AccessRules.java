@@ -6,9 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may call this node ({@code concordat.security}). Without any token everybody may do everything, which is meant for
- * loopback only. Once tokens are asked for, each call needs one: of a named principal, which has the roles that it was given,
- * or one that many share. Where clients are known by their certificates, one of those will do. Safe for use by many threads.
+ * Authenticates the callers of this node ({@code concordat.security}). With no tokens configured, every caller may do
+ * everything, which is meant for loopback only. Otherwise each request needs a token: either a named principal's, which
+ * grants its assigned roles, or a shared one. If client certificates are enabled, a certificate is accepted instead.
+ * Thread-safe.
  */
 public final class AccessRules {
 
@@ -18,10 +19,12 @@ public final class AccessRules {
     private final @Nullable CertificateRules certificates;
 
     /**
-     * @param token shared by all who are no operators, or null
-     * @param operatorToken shared by operators, or null
-     * @param named where principals with names are looked up by their tokens, in this order
-     * @param certificates null if clients are asked for none
+     * Creates the rules.
+     *
+     * @param token the token shared by non-operators, or null
+     * @param operatorToken the token shared by operators, or null
+     * @param named the sources in which the tokens of named principals are looked up, in order
+     * @param certificates null if client certificates are not requested
      */
     public AccessRules(
             @Nullable String token,
@@ -34,15 +37,15 @@ public final class AccessRules {
         this.certificates = certificates;
     }
 
-    /** Whether nobody gets in without a token or a certificate. */
+    /** Whether every caller needs a token or a certificate. */
     public boolean asksWhoItIs() {
         return token != null || !named.isEmpty() || certificates != null;
     }
 
     /**
-     * The caller, or null if it must not be let in.
+     * Returns the caller, or null if the request must be rejected.
      *
-     * @throws UnprovenException if nobody can say now whether its token is good
+     * @throws UnprovenException if the token cannot be verified now
      */
     public @Nullable Caller callerOf(Credentials credentials) {
         String shown = credentials.token();
@@ -77,7 +80,7 @@ public final class AccessRules {
         return null;
     }
 
-    /** Takes as long for a near miss as for a wide one. */
+    /** Compares in constant time. */
     private static boolean matches(byte @Nullable [] expected, @Nullable String shown) {
         return expected != null
                 && shown != null

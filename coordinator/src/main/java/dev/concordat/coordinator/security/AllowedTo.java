@@ -6,7 +6,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** Who may make a call of the API, besides operators. A call without it is for operators alone. */
+/**
+ * Declares the roles that may call an endpoint, in addition to operators. An endpoint without it is for operators only.
+ */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

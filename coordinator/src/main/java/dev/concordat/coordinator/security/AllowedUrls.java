@@ -10,24 +10,24 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which addresses this coordinator may call ({@code concordat.participants.allowed-urls}, contract.md 2): an allow-list,
- * because a caller names the address and the coordinator stands where the caller may not.
+ * The allow-list of URLs that this coordinator may call ({@code concordat.participants.allowed-urls}, contract.md 2).
+ * It is needed because callers supply the URLs, and the coordinator can reach hosts that they may not.
  *
- * <p>An address is accepted in one spelling only, read by a grammar of its own: whatever two parsers could understand
- * differently is refused. The address that a name resolves to is judged again when connecting
- * ({@link #refusalOfAddress}), since names can be pointed elsewhere after they were accepted.
+ * <p>A URL is parsed with a strict grammar that accepts only one spelling, and rejects anything that two parsers could
+ * interpret differently. The address that a name resolves to is checked again when connecting ({@link
+ * #refusalOfAddress}), because DNS records can change after a URL was accepted.
  *
- * <p>Thread-safe; resolves nothing, and says the same of the same address each time.
+ * <p>Thread-safe. It resolves no names, and always returns the same result for the same address.
  */
 public final class AllowedUrls {
 
-    /** What is allowed where nothing is configured: this machine, on any port. */
+    /** The default allow-list: this machine, on any port. */
     public static final List<String> DEFAULT_ENTRIES = List.of("http://127.0.0.1", "http://localhost", "http://[::1]");
 
     private static final int MAX_LENGTH = 2_048;
     private static final int MAX_PORT = 65_535;
 
-    /** Addresses that were allowed and are not read again: every commit names the same few. */
+    /** The size of the cache of allowed URLs, which avoids parsing the same few for every commit. */
     private static final int MOST_KNOWN = 1_000;
 
     /** No userinfo, query, fragment, percent sign, backslash, semicolon or control character can match. */
@@ -44,7 +44,7 @@ public final class AllowedUrls {
     private static final Pattern DOTTED_QUAD =
             Pattern.compile("(?:(?:25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])(?:\\.(?!$)|$)){4}");
 
-    /** Metadata services of cloud machines that are not link-local. */
+    /** Cloud metadata service addresses that are not link-local. */
     private static final Set<InetAddress> METADATA =
             Set.of(InetAddress.ofLiteral("fd00:ec2::254"), InetAddress.ofLiteral("100.100.100.200"));
 
@@ -65,12 +65,12 @@ public final class AllowedUrls {
         return new AllowedUrls(entries.stream().map(AllowedUrls::entry).toList());
     }
 
-    /** This machine only. */
+    /** Returns the allow-list for this machine only. */
     public static AllowedUrls defaults() {
         return of(DEFAULT_ENTRIES);
     }
 
-    /** Why the URL may not be called, in words for the caller, or null if it may. */
+    /** Returns why the URL may not be called, worded for the caller, or null if it is allowed. */
     public @Nullable String refusalOf(String url) {
         if (known.contains(url)) {
             return null;
@@ -92,8 +92,8 @@ public final class AllowedUrls {
     }
 
     /**
-     * Why a connection to this address may not be made on behalf of an allowed URL, or null if it may. A host spelled
-     * as this machine must be this machine, and no other name may turn out to be it or an address of special meaning.
+     * Returns why an allowed URL may not connect to this address, or null if it may. A host that names this machine
+     * must resolve to it, and no other name may resolve to it or to a special-purpose address.
      *
      * @param host the host as the URL spells it, an IPv6 address with or without brackets
      * @param resolved one of the addresses that it resolved to
@@ -124,7 +124,7 @@ public final class AllowedUrls {
                 || METADATA.contains(address);
     }
 
-    /** IPv4-compatible (::/96) and NAT64 (64:ff9b::/96) addresses reach an IPv4 address that was not judged. */
+    /** Detects IPv4-compatible (::/96) and NAT64 (64:ff9b::/96) addresses, which reach an unchecked IPv4 address. */
     private static boolean embedsIpv4(byte[] bytes) {
         boolean nat64 = bytes[0] == 0 && bytes[1] == 0x64 && bytes[2] == (byte) 0xff && bytes[3] == (byte) 0x9b;
         for (int i = nat64 ? 4 : 0; i < 12; i++) {
@@ -206,9 +206,9 @@ public final class AllowedUrls {
     }
 
     /**
-     * A base address, split.
+     * A parsed base URL.
      *
-     * @param port -1 if none was written
+     * @param port -1 if none was given
      */
     private record Address(String scheme, String host, int port, String path) {
 

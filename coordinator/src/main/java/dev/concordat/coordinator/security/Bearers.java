@@ -2,14 +2,14 @@ package dev.concordat.coordinator.security;
 
 import org.jspecify.annotations.Nullable;
 
-/** Port: tells by its token who a caller is. Must be safe for use by many threads. */
+/** Identifies a caller by its bearer token. Implementations must be thread-safe. */
 @FunctionalInterface
 public interface Bearers {
 
     /**
-     * The principal that this token was given to, or null if it is of no use here.
+     * Returns the principal that the token was issued to, or null if this source does not accept it.
      *
-     * @throws UnprovenException if that cannot be found out now
+     * @throws UnprovenException if the token cannot be verified now
      */
     @Nullable
     Caller callerOf(String token);

@@ -7,10 +7,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who sent a request, as {@link AccessRules} found.
+ * The sender of a request, as identified by {@link AccessRules}.
  *
- * @param principal its name, by which it owns transactions; null for who shares a token with others, or needs none
- * @param name for the record of what operators did; never a secret
+ * @param principal the name under which it owns transactions; null if it uses a shared token or needs none
+ * @param name the name recorded with operator actions; never a secret
  */
 public record Caller(@Nullable String principal, String name, Set<Role> roles) {
 
@@ -18,7 +18,7 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
         roles = Set.copyOf(roles);
     }
 
-    /** A caller with a name of its own. It takes part in transactions only if that can be the name of a participant. */
+    /** Creates a named caller. It keeps the participant role only if its name is a valid participant name. */
     public static Caller named(String principal, Set<Role> roles) {
         Set<Role> usable = EnumSet.noneOf(Role.class);
         usable.addAll(roles);
@@ -36,27 +36,29 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
         }
     }
 
-    /** Somebody of whom only the address is known, and who may do all that needs no operator. */
+    /** Creates a caller known only by its address, with every role except operator. */
     static Caller unnamed(String kind, String address) {
         return new Caller(null, kind + " at " + address, EnumSet.complementOf(EnumSet.of(Role.OPERATOR)));
     }
 
-    /** An operator of whom only the address is known. */
+    /** Creates an operator known only by its address. */
     static Caller unnamedOperator(String kind, String address) {
         return new Caller(null, kind + " at " + address, EnumSet.allOf(Role.class));
     }
 
-    /** Whether it may see what belongs to this principal; null for what belongs to nobody. */
+    /** Whether the caller may read a transaction of the given owner, which is null for an unowned one. */
     public boolean mayRead(@Nullable String owner) {
         return owner == null || owner.equals(principal) || roles.contains(Role.VIEWER) || isOperator();
     }
 
-    /** Whether it may do one of the things that are for these roles. */
+    /** Whether the caller has one of the roles or is an operator. */
     public boolean hasAny(Role... allowed) {
         return isOperator() || Arrays.stream(allowed).anyMatch(roles::contains);
     }
 
-    /** Whether it may speak for this participant: it is it, or nobody knows better, or it is an operator. */
+    /**
+     * Whether the caller may act as this participant: it is that participant, an unnamed participant, or an operator.
+     */
     public boolean speaksFor(String participant) {
         return isOperator()
                 || (roles.contains(Role.PARTICIPANT) && (principal == null || principal.equals(participant)));

@@ -12,22 +12,22 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who a caller is by its certificate, which the connection has verified already: its common name is its name. Operators and
- * viewers are listed; whoever else the authority has certified is a service, and may be a client and a participant of that
- * name. What a certificate says of roles counts for nothing: they change without a new one. Pure.
+ * Identifies a caller by the common name of its certificate, which the TLS connection has already verified. Operators
+ * and viewers are listed by name. Any other certificate from the CA is a service, with the client and participant roles
+ * under that name. Roles in a certificate are ignored, because roles change without a new certificate. Pure.
  */
 public final class CertificateRules {
 
-    /** What can stand in a log line and in an answer as it is. */
+    /** Matches names that are safe to put in log lines and responses unescaped. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,62}");
 
     private final Set<String> operators;
     private final Set<String> viewers;
 
     /**
-     * Lists of common names; who is on both is an operator.
+     * Creates the rules from lists of common names. A name on both lists is an operator.
      *
-     * @throws IllegalArgumentException if one is no name that a certificate could show; the message names it
+     * @throws IllegalArgumentException if a name is not a valid common name; the message includes it
      */
     public CertificateRules(List<String> operators, List<String> viewers) {
         this.operators = names(operators);
@@ -42,7 +42,7 @@ public final class CertificateRules {
         return new TreeSet<>(given);
     }
 
-    /** The common name, or null if there is not exactly one that is a name here. */
+    /** Returns the common name, or null unless the subject has exactly one and it is valid. */
     public static @Nullable String nameOf(X500Principal subject) {
         try {
             List<Rdn> parts = new LdapName(subject.getName()).getRdns();

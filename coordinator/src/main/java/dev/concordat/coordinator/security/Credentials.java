@@ -3,20 +3,20 @@ package dev.concordat.coordinator.security;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request shows of who sent it. {@link AccessRules} judges it; nothing else looks at it.
+ * The credentials of a request. Only {@link AccessRules} evaluates them.
  *
- * @param token of the bearer, not verified
- * @param certificate name in the client's certificate, which the connection has verified; null if it showed none
- * @param address where the request came from
+ * @param token the unverified bearer token
+ * @param certificate the name in the client certificate, which the connection has verified; null if there is none
+ * @param address the request's remote address
  */
 public record Credentials(@Nullable String token, @Nullable String certificate, String address) {
 
     private static final String SCHEME = "Bearer ";
 
     /**
-     * What the headers and the connection of a request show.
+     * Extracts the credentials from a request's headers and connection.
      *
-     * @param authorization header of that name
+     * @param authorization the {@code Authorization} header
      */
     public static Credentials of(@Nullable String authorization, @Nullable String certificate, String address) {
         if (authorization == null || !authorization.regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {

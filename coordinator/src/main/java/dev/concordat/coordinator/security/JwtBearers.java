@@ -31,8 +31,8 @@ import org.springframework.security.oauth2.jwt.JwtValidators;
 import org.springframework.security.oauth2.jwt.NimbusJwtDecoder;
 
 /**
- * JSON Web Tokens of an authorization server: signed by it, for this cluster, and not over. Its keys are fetched when the
- * first token comes, and kept for a while when the server cannot be reached. Safe for use by many threads.
+ * Verifies that JSON Web Tokens are signed by the authorization server, issued for this cluster and not expired. The
+ * server's keys are fetched for the first token, and kept for a while if the server is unreachable. Thread-safe.
  */
 public final class JwtBearers implements Bearers {
 
@@ -46,11 +46,11 @@ public final class JwtBearers implements Bearers {
     private final Claims claims;
 
     /**
-     * Where a token says what.
+     * The mapping from a token's claims to a caller.
      *
-     * @param principal claim with the principal's name
-     * @param roles claim with the roles, or the path to one inside of others, with dots
-     * @param names what the server calls the roles
+     * @param principal the claim with the principal's name
+     * @param roles the claim with the roles, or the dotted path to a nested claim
+     * @param names the server's names for the roles
      */
     public record Claims(String principal, String roles, Map<String, Role> names) {
 
@@ -65,9 +65,9 @@ public final class JwtBearers implements Bearers {
     }
 
     /**
-     * Trusts one server.
+     * Creates a verifier that trusts one server.
      *
-     * @param keys where it publishes its keys (a JWK set)
+     * @param keys the URL of its JWK set
      */
     public static JwtBearers of(String issuer, URI keys, String audience, Claims claims) {
         NimbusJwtDecoder decoder = NimbusJwtDecoder.withJwkSource(source(keys))
@@ -131,7 +131,7 @@ public final class JwtBearers implements Bearers {
         return roles;
     }
 
-    /** By its whole name first: those that are addresses have dots themselves. */
+    /** Looks up a claim by its full name first, because claim names that are URLs contain dots. */
     private static @Nullable Object claim(Map<?, ?> all, String path) {
         int dot = path.indexOf('.');
         if (all.containsKey(path) || dot < 0) {

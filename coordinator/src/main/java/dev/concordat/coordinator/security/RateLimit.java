@@ -5,13 +5,12 @@ import java.util.Iterator;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * How often each caller may call: so many times a second, and at most as many at once. Kept is one moment for each caller:
- * the one at which its next call would be due if its calls came evenly (the generic cell rate algorithm). Safe for use by
- * many threads.
+ * Limits each caller to a number of requests per second, with bursts of the same size. It uses the generic cell rate
+ * algorithm, which stores one timestamp per caller: when its next request would be due at an even rate. Thread-safe.
  */
 public final class RateLimit {
 
-    /** Callers that are remembered; one that has been idle for a second is as good as forgotten. */
+    /** The maximum number of callers tracked. One that has been idle for a second can be evicted without effect. */
     static final int MAX_CALLERS = 10_000;
 
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
@@ -20,7 +19,9 @@ public final class RateLimit {
     private final ConcurrentHashMap<String, Long> due = new ConcurrentHashMap<>();
 
     /**
-     * @param perSecond calls of one caller; 0 for as many as it likes
+     * Creates the limit.
+     *
+     * @param perSecond requests per second for each caller; 0 for no limit
      */
     public RateLimit(int perSecond) {
         if (perSecond < 0) {
@@ -30,9 +31,9 @@ public final class RateLimit {
     }
 
     /**
-     * Counts a call, unless it is one too many; the next one may come within a second.
+     * Counts and admits a request unless it exceeds the limit, in which case another is admitted within a second.
      *
-     * @param now of {@link System#nanoTime()}
+     * @param now a reading of {@link System#nanoTime()}
      */
     public boolean admits(Caller caller, long now) {
         if (interval == 0) {

@@ -4,23 +4,25 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a caller may do, in general; whether it may do it to a certain transaction is judged where the log applies it. */
+/**
+ * The general permissions of a caller. Access to a specific transaction is checked when the log applies the command.
+ */
 public enum Role {
     /** Begins transactions, and decides those that it began. */
     CLIENT,
-    /** Takes part in transactions under its own name, and asks what became of its branches. */
+    /** Participates in transactions under its own name, and queries the outcomes of its branches. */
     PARTICIPANT,
-    /** Does everything. */
+    /** Has every permission. */
     OPERATOR,
     /** Reads everything, and changes nothing. */
     VIEWER;
 
-    /** As settings and messages spell it. */
+    /** Returns the name used in settings and messages. */
     public String wireName() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** The role of this name, in lower case. */
+    /** Returns the role with the given lower-case name. */
     public static Optional<Role> of(String wireName) {
         return Arrays.stream(values())
                 .filter(role -> role.wireName().equals(wireName))

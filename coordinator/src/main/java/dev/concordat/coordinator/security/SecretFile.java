@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A token that this node shows to others: the only word of a file, looked at again as it is needed, at most every
- * {@link #PAUSE}. While the file cannot be used, the token from before stays. Safe for use by many threads.
+ * Supplies a token that this node sends to others, from a file that contains only that token. The file is reread on
+ * demand, at most once per {@link #PAUSE}. While it is unusable, the previous token stays in use. Thread-safe.
  */
 public final class SecretFile implements Supplier<String> {
 
@@ -38,9 +38,9 @@ public final class SecretFile implements Supplier<String> {
     }
 
     /**
-     * Opens it.
+     * Opens the file.
      *
-     * @throws IllegalArgumentException if it cannot be used; the message is a clause that says why, without the token
+     * @throws IllegalArgumentException if it is unusable; the message is a clause with the reason, without the token
      */
     public static SecretFile open(Path file) {
         return open(file, System::nanoTime);

@@ -9,9 +9,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What keeps pages of other sites from using a browser on this machine against a node that asks for no token. A browser
- * says where a page comes from ({@code Origin}, {@code Sec-Fetch-Site}); and a page whose own name was made to point here
- * (DNS rebinding) is told apart by that name, which is in {@code Host}. Pure; safe for use by many threads.
+ * Prevents other sites' pages from using a browser on this machine to call a node that requires no token. Browsers
+ * identify the calling page in {@code Origin} and {@code Sec-Fetch-Site}. A page whose host name was pointed at this
+ * node (DNS rebinding) is detected by that name in {@code Host}. Pure and thread-safe.
  */
 public final class SiteRules {
 
@@ -22,7 +22,7 @@ public final class SiteRules {
     private final boolean anyHost;
     private final Set<String> ownHosts = new TreeSet<>();
 
-    /** Why a request is refused. */
+    /** The reason for rejecting a request. */
     public enum Refusal {
         /** It is for a host that is not this node. */
         FOREIGN_HOST,
@@ -31,8 +31,11 @@ public final class SiteRules {
     }
 
     /**
-     * @param anyHost whether a token is asked for, which no strange page has: then any name will do, as of a load balancer
-     * @param ownHosts names and addresses that stand for this node, besides those of loopback
+     * Creates the rules.
+     *
+     * @param anyHost whether a token is required. A foreign page has none, so any host name is then accepted, such as a
+     *     load balancer's
+     * @param ownHosts this node's names and addresses, in addition to loopback
      */
     public SiteRules(boolean anyHost, Iterable<String> ownHosts) {
         this.anyHost = anyHost;
@@ -40,11 +43,11 @@ public final class SiteRules {
     }
 
     /**
-     * Judges a request by its headers.
+     * Checks a request's headers.
      *
-     * @param host null if it has none, which no browser does
+     * @param host null if the header is absent, as it never is from a browser
      * @param fetchSite the header {@code Sec-Fetch-Site}
-     * @param changes false for what only reads and may be followed to from anywhere, as a page is
+     * @param changes false for a read-only request that any site may link to, such as a page
      */
     public Optional<Refusal> refusal(
             @Nullable String host, @Nullable String origin, @Nullable String fetchSite, boolean changes) {
@@ -61,7 +64,7 @@ public final class SiteRules {
         return LOOPBACK.matcher(name).matches() || ownHosts.contains(name);
     }
 
-    /** A page of this node has the host in its origin that it sends the request to. */
+    /** Whether the origin matches the requested host, as it does for this node's own pages. */
     private static boolean isOrigin(String origin, @Nullable String host) {
         try {
             String authority = URI.create(origin).getRawAuthority();

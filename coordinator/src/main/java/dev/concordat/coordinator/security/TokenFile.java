@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The tokens that a file lists at the moment. It is looked at again as calls come in, at most every {@link #PAUSE}, so a
- * token that was added or taken out counts by then. While the file cannot be used, what it said before stays in force. Safe
- * for use by many threads.
+ * Authenticates callers by the tokens that a file currently lists. The file is reread as requests arrive, at most once
+ * per {@link #PAUSE}, so an added or removed token takes effect within that time. While the file is unusable, its
+ * previous content stays in force. Thread-safe.
  */
 public final class TokenFile implements Bearers {
 
@@ -34,9 +34,9 @@ public final class TokenFile implements Bearers {
     private volatile Reading now;
 
     /**
-     * What came of looking at the file.
+     * The result of reading the file.
      *
-     * @param seen tells one content, or one way to fail, from another
+     * @param seen a fingerprint of the content or the failure, for detecting changes
      * @param problem why the content is not in force; null if it is
      */
     private record Reading(String seen, @Nullable String problem, TokenList inForce) {}
@@ -49,9 +49,9 @@ public final class TokenFile implements Bearers {
     }
 
     /**
-     * Opens it.
+     * Opens the file.
      *
-     * @throws IllegalArgumentException if it cannot be used; the message is a clause that says why, without any token
+     * @throws IllegalArgumentException if it is unusable; the message is a clause with the reason, without any token
      */
     public static TokenFile open(Path file) {
         return open(file, System::nanoTime);

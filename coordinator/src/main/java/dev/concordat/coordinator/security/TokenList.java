@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens and whom they were given to: on each line a principal, its roles with commas between them, and a token. A principal
- * may have several tokens, of the same or of other roles. Holds digests only. Immutable.
+ * Maps tokens to principals. Each line has a principal, its comma-separated roles, and a token. A principal may have
+ * several tokens, with the same or different roles. Only digests are stored. Immutable.
  */
 final class TokenList implements Bearers {
 
@@ -47,10 +47,10 @@ final class TokenList implements Bearers {
     }
 
     /**
-     * Reads a list. Empty lines, and those that begin with {@code #}, say nothing.
+     * Parses a list, ignoring empty lines and those that begin with {@code #}.
      *
-     * @throws IllegalArgumentException if it cannot be understood, or lists nobody; the message is a clause that names the
-     *     line, and never a token
+     * @throws IllegalArgumentException if it is malformed or has no tokens; the message is a clause that names the
+     *     line, and never contains a token
      */
     static TokenList parse(String text) {
         List<Entry> entries = new ArrayList<>();
@@ -108,7 +108,7 @@ final class TokenList implements Bearers {
         }
     }
 
-    /** Looks at all of them, always: how long it takes says nothing about any. */
+    /** Always compares all entries, so that the timing reveals nothing about any token. */
     @Override
     public @Nullable Caller callerOf(String token) {
         byte[] shown = digest(token.getBytes(StandardCharsets.UTF_8));

@@ -1,11 +1,15 @@
 package dev.concordat.coordinator.security;
 
-/** Nobody can say now whether a token is good. The caller is not let in, and may come again. */
+/** Thrown when a token cannot be verified at the moment. The request is rejected, and the caller may retry. */
 public final class UnprovenException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** @param message why, a clause without secrets */
+    /**
+     * Creates the exception.
+     *
+     * @param message the reason, as a clause without secrets
+     */
     public UnprovenException(String message, Throwable cause) {
         super(message, cause);
     }

@@ -1,4 +1,4 @@
-/** Who may call this node, and whom this node may call. Nothing here decides about transactions. */
+/** Access rules for incoming requests and the allow-list for outgoing calls. This package decides no transactions. */
 @NullMarked
 package dev.concordat.coordinator.security;
 

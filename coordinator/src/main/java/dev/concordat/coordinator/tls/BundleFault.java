@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.tls;
 
-/** Why a bundle cannot be used. */
+/** Thrown when an SSL bundle is unusable. */
 public final class BundleFault extends Exception {
 
     private static final long serialVersionUID = 1L;
@@ -8,8 +8,10 @@ public final class BundleFault extends Exception {
     private final String remedy;
 
     /**
-     * @param problem what is wrong, a clause
-     * @param remedy what to do, a clause
+     * Creates the exception.
+     *
+     * @param problem a clause that states what is wrong
+     * @param remedy a clause that states the fix
      */
     BundleFault(String problem, String remedy) {
         super(problem);

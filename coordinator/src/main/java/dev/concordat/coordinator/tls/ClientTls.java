@@ -8,7 +8,10 @@ import org.apache.tomcat.util.net.SSLUtil;
 import org.apache.tomcat.util.net.jsse.JSSEImplementation;
 import org.apache.tomcat.util.net.jsse.JSSEUtil;
 
-/** The web server's TLS, which also says here whose certificates it refused. Made by Tomcat, by its name. */
+/**
+ * The web server's TLS implementation, which also logs rejected client certificates. Tomcat instantiates it by class
+ * name.
+ */
 public final class ClientTls extends JSSEImplementation {
 
     @Override

@@ -14,8 +14,8 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * What new connections are made with. Follows its bundle: a changed one counts from its next connection on, unless it
- * could not be used at all.
+ * Supplies the SSL context for new connections from a reloadable bundle. A changed bundle applies from the next
+ * connection, unless it is unusable.
  */
 public final class LiveBundle implements Supplier<SSLContext> {
 
@@ -25,7 +25,7 @@ public final class LiveBundle implements Supplier<SSLContext> {
     private final Reader reader;
     private volatile SSLContext context;
 
-    /** Makes a context of a bundle, or says what it lacks. */
+    /** Creates an SSL context from a bundle, or throws if the bundle is unusable. */
     @FunctionalInterface
     private interface Reader {
         SSLContext read(SslBundle bundle) throws BundleFault, GeneralSecurityException;
@@ -48,16 +48,16 @@ public final class LiveBundle implements Supplier<SSLContext> {
     }
 
     /**
-     * For connections between equals, all of which have such a bundle: each shows its certificate and wants one.
+     * Opens a bundle for mutual TLS between members, which all have such a bundle.
      *
-     * @param memberName a DNS name that every member's certificate has; null if the authority certifies nobody else
+     * @param memberName a DNS name that every member's certificate has; null if the CA signs only members' certificates
      */
     public static LiveBundle ofMembers(SslBundles bundles, String name, @Nullable String memberName)
             throws BundleFault {
         return new LiveBundle(bundles, name, bundle -> membersContext(bundle, name, memberName));
     }
 
-    /** For calls of others; with a certificate of its own only if the bundle has one. */
+    /** Opens a bundle for outgoing calls. A client certificate is presented only if the bundle has one. */
     public static LiveBundle ofClient(SslBundles bundles, String name) throws BundleFault {
         return new LiveBundle(bundles, name, LiveBundle::clientContext);
     }
@@ -71,9 +71,9 @@ public final class LiveBundle implements Supplier<SSLContext> {
     }
 
     /**
-     * For a server that follows its bundle by itself: here it is looked at, and told of.
+     * Opens the bundle of a server that reloads it itself, so it is only validated and logged here.
      *
-     * @param knowsClients whether clients are known by their certificates
+     * @param knowsClients whether clients are authenticated by certificate
      */
     public static LiveBundle ofServer(SslBundles bundles, String name, boolean knowsClients) throws BundleFault {
         return new LiveBundle(bundles, name, bundle -> {
@@ -97,7 +97,7 @@ public final class LiveBundle implements Supplier<SSLContext> {
         return own;
     }
 
-    /** Without a store of its own Java trusts every public authority. */
+    /** Requires a trust store, because without one the JVM trusts every public CA. */
     private static void requireAuthority(SslBundle bundle, String name, String danger) throws BundleFault {
         if (bundle.getStores().getTrustStore() == null) {
             throw new BundleFault(
@@ -156,7 +156,7 @@ public final class LiveBundle implements Supplier<SSLContext> {
         }
     }
 
-    /** For a connection that is made now. */
+    /** Returns the current context, for a new connection. */
     @Override
     public SSLContext get() {
         return context;

@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts certificates of an authority, and says here whom it refused: who is refused is told little. */
+/**
+ * A trust manager that accepts a CA's certificates and logs those that it rejects, because the rejected peer gets few
+ * details.
+ */
 final class LoggingTrustManager extends X509ExtendedTrustManager {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LoggingTrustManager.class);
 
-    /** Of a subject alternative name. */
+    /** The type code of a DNS name among the subject alternative names. */
     private static final Integer DNS_NAME = 2;
 
     private final X509ExtendedTrustManager authority;
@@ -28,8 +31,10 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
     private final Seldom seldom = new Seldom(System::nanoTime);
 
     /**
-     * @param name that every certificate has, for authorities that certify others too; null for any
-     * @param whose certificates these are, for people
+     * Creates the trust manager.
+     *
+     * @param name the DNS name that every certificate must have, if the CA also signs others; null to accept any
+     * @param whose the kind of peer, for log messages
      */
     LoggingTrustManager(X509ExtendedTrustManager authority, @Nullable String name, String whose) {
         this.authority = authority;
@@ -41,7 +46,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
         void judge() throws CertificateException;
     }
 
-    /** Whether other members, who trust the same, would accept this node. */
+    /** Checks that other members with the same trust store would accept this node's certificate. */
     void requireAccepted(OwnCertificate own) throws BundleFault {
         X509Certificate[] chain = own.chain().toArray(X509Certificate[]::new);
         try {
@@ -96,7 +101,7 @@ final class LoggingTrustManager extends X509ExtendedTrustManager {
             if (cause instanceof CertificateExpiredException) {
                 return "it has expired";
             }
-            // The second is one whose name is right, and whose key is not.
+            // The second case is an issuer with a trusted name but a different key.
             if (cause instanceof CertPathBuilderException
                     || (cause instanceof CertPathValidatorException path
                             && path.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE)) {

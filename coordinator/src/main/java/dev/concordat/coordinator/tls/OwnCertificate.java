@@ -13,12 +13,12 @@ import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.ssl.SslBundle;
 
-/** What this node shows of itself: its certificate, those between it and its authority, and the key that proves it. */
+/** This node's TLS identity: its certificate, any intermediate certificates, and its private key. */
 record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
 
     private static final byte[] SAMPLE = {1, 2, 3};
 
-    /** Null if the bundle has no key. */
+    /** Reads the identity from a bundle; null if the bundle has no key. */
     static @Nullable OwnCertificate of(SslBundle bundle) throws GeneralSecurityException {
         @Nullable KeyStore store = bundle.getStores().getKeyStore();
         if (store == null) {
@@ -52,7 +52,10 @@ record OwnCertificate(List<X509Certificate> chain, PrivateKey key) {
         return chain.getFirst().getNotAfter().toInstant();
     }
 
-    /** Nobody would accept it outside of its time, or without its key. */
+    /**
+     * Checks that the certificate is within its validity period and matches the key, since no peer would accept it
+     * otherwise.
+     */
     void requireUsable() throws BundleFault, GeneralSecurityException {
         Instant now = Instant.now();
         Instant from = chain.getFirst().getNotBefore().toInstant();

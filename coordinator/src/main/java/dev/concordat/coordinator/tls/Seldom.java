@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Lets the same news through once a minute and any news once a second: whoever causes them may not fill the disk. */
+/**
+ * Rate-limits log messages, so that a peer that triggers them cannot fill the disk. It allows a repeated message once a
+ * minute and any message once a second.
+ */
 final class Seldom {
 
     private static final long SAME = Duration.ofMinutes(1).toNanos();

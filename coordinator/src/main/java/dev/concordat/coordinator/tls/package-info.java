@@ -1,4 +1,4 @@
-/** Certificates of named bundles, each connection with those of the moment. */
+/** TLS support for named SSL bundles, in which each new connection uses the current certificates. */
 @NullMarked
 package dev.concordat.coordinator.tls;
 

@@ -11,8 +11,8 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Refuses what begins something while the node has too much to do, before it costs more than being read. Whatever finishes
- * earlier work, and operators, always get in.
+ * Rejects requests that start new work while the node is overloaded, when they have cost no more than being read.
+ * Requests that finish earlier work and operators' requests are always admitted.
  */
 @Component
 @Order(AuthenticationFilter.ORDER + 2)
@@ -21,7 +21,10 @@ final class AdmissionFilter extends OncePerRequestFilter {
     private static final String TRANSACTIONS = "/v1/transactions";
     private static final String COMMITS = "/v1/commits";
 
-    /** Three or four commits, which share what a request costs, are this long and about as much work as one alone. */
+    /**
+     * The body size that counts as one call. It holds three or four batched commits, which share the request overhead
+     * and so cost about as much as a single commit.
+     */
     private static final int BYTES_OF_A_CALL = 1_024;
 
     private final AdmissionLimiter workload;
@@ -56,7 +59,10 @@ final class AdmissionFilter extends OncePerRequestFilter {
         }
     }
 
-    /** All its places at once: groups that held some and waited for more would block each other. */
+    /**
+     * Returns how many permits the request needs. They are acquired together, because batches that held some permits
+     * while waiting for more would block each other.
+     */
     private static int callsIn(HttpServletRequest request) {
         return request instanceof ReadRequest read && request.getServletPath().equals(COMMITS)
                 ? Math.min(1 + read.body().length / BYTES_OF_A_CALL, AdmissionLimiter.MOST_OF_ONE)

@@ -20,17 +20,20 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Lets in who shows a token or a certificate, where they are configured. Everything needs one but the paths named here. */
+/**
+ * Authenticates callers by token or client certificate, if these are configured. All paths but the open ones listed
+ * here require credentials.
+ */
 @Component
 @Order(AuthenticationFilter.ORDER)
 final class AuthenticationFilter extends OncePerRequestFilter {
 
     static final int ORDER = 0;
 
-    /** Where the servlet container puts them, the caller's own first. */
+    /** The request attribute that holds the certificate chain, with the caller's own certificate first. */
     private static final String CERTIFICATES = "jakarta.servlet.request.X509Certificate";
 
-    /** Health for probes, metrics for scrapers, the description of the API, and the pages about its problems. */
+    /** Paths that need no credentials, such as health, metrics, the API description and the problem pages. */
     private static final List<String> OPEN = List.of(
             "/actuator/",
             "/v3/api-docs",
@@ -93,14 +96,16 @@ final class AuthenticationFilter extends OncePerRequestFilter {
                 request.getHeader(HttpHeaders.AUTHORIZATION), certificate(request), request.getRemoteAddr());
     }
 
-    /** The server has verified it; a header that says so is nobody's word. */
+    /**
+     * Returns the name in the certificate that the server verified. A header that claims a certificate is not trusted.
+     */
     private static @Nullable String certificate(HttpServletRequest request) {
         return request.isSecure() && request.getAttribute(CERTIFICATES) instanceof X509Certificate[] chain
                 ? CertificateRules.nameOf(chain[0].getSubjectX500Principal())
                 : null;
     }
 
-    /** Both spellings must agree, so that no way of writing a path leads past this filter. */
+    /** The raw and the normalized path must both match, so that no spelling of a path bypasses this filter. */
     private static boolean isOpen(HttpServletRequest request) {
         return OPEN.stream()
                 .anyMatch(prefix -> request.getRequestURI().startsWith(prefix)

@@ -12,8 +12,9 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
 /**
- * Reads bodies up to their bound, announced or chunked, and refuses what is larger before anything looks at it. Until it is read a
- * request has no place among those that are worked on: whoever stops half-way, for minutes, would take it from others.
+ * Reads the request body, fixed-length or chunked, and rejects one over the size limit before it is parsed. It runs
+ * before admission control, because a client that stalls mid-body for minutes would otherwise hold a permit that others
+ * need.
  */
 @Component
 @Order(AuthenticationFilter.ORDER + 1)

@@ -3,10 +3,12 @@ package dev.concordat.coordinator.web;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Port: the request bodies that a part of the API knows, and how each is read. A bean for each such part. */
+/** Supplies the parsers for the request bodies of one part of the API. Each part has one such bean. */
 @FunctionalInterface
 public interface BodyReaders {
 
-    /** By the type that a controller asks for; what a reader returns is valid in itself. */
+    /**
+     * Returns the parsers, keyed by the body type that a controller declares. A parser returns only validated values.
+     */
     Map<Class<?>, Function<JsonFields, ?>> all();
 }

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.RateLimit;
 import jakarta.servlet.http.HttpServletRequest;
 
-/** Who sent a request, as {@link AuthenticationFilter} found. */
+/** Provides the caller of a request, as identified by {@link AuthenticationFilter}. */
 public final class Callers {
 
     private static final String ATTRIBUTE = Callers.class.getName();
@@ -16,9 +16,9 @@ public final class Callers {
     }
 
     /**
-     * Who sent the request.
+     * Returns the caller of the request.
      *
-     * @throws ProblemException if nobody known did, which only the open paths let through
+     * @throws ProblemException if the request is unauthenticated, which is possible only on open paths
      */
     public static Caller of(HttpServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof Caller caller) {
@@ -27,7 +27,11 @@ public final class Callers {
         throw unknown();
     }
 
-    /** @throws ProblemException if it calls too often */
+    /**
+     * Applies the rate limit.
+     *
+     * @throws ProblemException if the caller exceeds it
+     */
     static void admit(Caller caller, RateLimit limit) {
         if (!limit.admits(caller, System.nanoTime())) {
             throw Problem.RATE_LIMITED.because("The request rate exceeds what concordat.security.rate-limit allows for "
@@ -42,9 +46,9 @@ public final class Callers {
     }
 
     /**
-     * The operator who sent the request.
+     * Returns the operator that sent the request.
      *
-     * @throws ProblemException if the caller is none
+     * @throws ProblemException if the caller is not an operator
      */
     public static Caller operator(HttpServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof Caller caller && caller.isOperator()) {

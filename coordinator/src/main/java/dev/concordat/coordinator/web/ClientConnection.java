@@ -16,7 +16,9 @@ public final class ClientConnection {
 
     private ClientConnection() {}
 
-    /** Whether the client has gone; false if that is not known. Call it on the request's thread, after the body was read. */
+    /**
+     * Whether the client has disconnected; false if unknown. Call it on the request's thread, after the body was read.
+     */
     public static boolean isClosed(HttpServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof org.apache.coyote.Request connection) {
             // A read that does not block. Tomcat reports the end of the stream as one available byte; no client

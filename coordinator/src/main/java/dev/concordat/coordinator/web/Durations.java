@@ -3,7 +3,7 @@ package dev.concordat.coordinator.web;
 import dev.concordat.protocol.internal.DurationText;
 import java.time.Duration;
 
-/** Durations as requests give them: positive, and written as {@link DurationText} accepts. */
+/** Parses the durations in requests, which are positive and in a format that {@link DurationText} accepts. */
 public final class Durations {
 
     private static final Duration SHORTEST = Duration.ofMillis(1);

@@ -4,13 +4,13 @@ import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leads from an outcome that is forgotten to where it may be written down.
+ * Links a forgotten outcome to the history, which may have recorded it.
  *
  * @param isKept whether this node has a history
  */
 public record HistoryLink(boolean isKept) {
 
-    /** The path of a transaction there; null if this problem has none. */
+    /** Returns the transaction's path in the history, or null if the problem gets no link. */
     @Nullable
     String from(Problem problem, @Nullable TransactionId transaction) {
         return isKept && problem == Problem.OUTCOME_FORGOTTEN && transaction != null

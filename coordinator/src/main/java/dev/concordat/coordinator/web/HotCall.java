@@ -5,25 +5,28 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that is made so often that {@link HotCallFilter} answers it in its usual form. A controller answers it in every
- * other form, and both give the same answers.
+ * A request so frequent that {@link HotCallFilter} serves its usual form directly. A controller serves every other
+ * form, with the same responses.
  *
- * @param path as in the description of the API, with at most one part in braces, which is an identifier
- * @param role that may make it, besides operators
- * @param body what {@link StrictJson} is to read
- * @param answer the controller's own method; gets the identifier, or an empty text where the path has none
+ * @param path the path as in the API description, with at most one variable in braces, which is an identifier
+ * @param role the required role; operators are always allowed
+ * @param body the type that {@link StrictJson} parses the body into
+ * @param answer the controller's method; receives the identifier, or an empty string if the path has none
  */
 public record HotCall<B>(String path, Role role, Class<B> body, Answer<B> answer) {
 
-    /** What a call comes to. */
+    /** Handles the request. */
     @FunctionalInterface
     public interface Answer<B> {
 
-        /** The view to be shown; a failure is an exception, as in a controller. */
+        /** Returns the response body, or throws on failure as a controller does. */
         Object to(String id, B body, HttpServletRequest request);
     }
 
-    /** The identifier in the path of a request, empty if there is none to be; null if it is no such call, or an odd one. */
+    /**
+     * Returns the identifier in the request path: empty if the pattern has none, and null if the path does not match or
+     * the identifier has unusual characters.
+     */
     @Nullable
     String idIn(String requested) {
         int open = path.indexOf('{');

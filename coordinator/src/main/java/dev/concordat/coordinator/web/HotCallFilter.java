@@ -18,15 +18,15 @@ import org.springframework.web.filter.ServerHttpObservationFilter;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Answers a {@link HotCall} without Spring MVC, which takes four times the processor time of what it is about. That is done
- * only for the form in which nearly all of them come; whatever is unusual, and every body that cannot be read, goes on to the
- * controller, so that there is one place that knows how to refuse.
+ * Serves a {@link HotCall} without Spring MVC, which uses four times as much CPU time as the actual work. Only the form
+ * that nearly all such requests have is served here. Unusual requests and unparsable bodies continue to the controller,
+ * so that they are rejected in one place.
  */
 @Component
 @Order(AuthenticationFilter.ORDER + 4)
 final class HotCallFilter extends OncePerRequestFilter {
 
-    /** All headers {@code Accept} of a request, as programs send them. */
+    /** The complete lists of {@code Accept} headers that programs usually send. */
     private static final Set<List<String>> USUAL_ACCEPT = Set.of(
             List.of(),
             List.of("*/*"),
@@ -67,7 +67,11 @@ final class HotCallFilter extends OncePerRequestFilter {
                 && USUAL_ACCEPT.contains(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)));
     }
 
-    /** @return false if nothing was done, because the body cannot be read */
+    /**
+     * Serves the request.
+     *
+     * @return false if nothing was done because the body cannot be parsed
+     */
     private <B> boolean answer(HotCall<B> call, String id, ReadRequest request, HttpServletResponse response)
             throws IOException {
         B body;

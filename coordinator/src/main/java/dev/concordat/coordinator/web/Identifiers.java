@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.springframework.stereotype.Component;
 
-/** Reads the names in paths and queries. */
+/** Parses the identifiers in request paths and query strings. */
 @Component
 public final class Identifiers {
 
@@ -22,15 +22,15 @@ public final class Identifiers {
     }
 
     /**
-     * A transaction that the call is about.
+     * Parses the transaction id in a request path.
      *
-     * @throws ProblemException if it is malformed, or its time lies too far ahead of this node's clock
+     * @throws ProblemException if it is malformed or its timestamp is too far ahead of this node's clock
      */
     public TransactionId transaction(String text) {
         return present(valid("the transaction id in the path", text, TransactionId::parse));
     }
 
-    /** The same identifier, provided that its time does not lie too far ahead. */
+    /** Returns the id, after checking that its timestamp is not too far in the future. */
     public TransactionId present(TransactionId id) {
         if (id.createdAtMillis() > clock.millis() + Limits.MAX_AHEAD.toMillis()) {
             throw Problem.ID_FROM_THE_FUTURE
@@ -53,7 +53,7 @@ public final class Identifiers {
         return valid("the instance in the path", text, Identifiers::parseInstance);
     }
 
-    /** The name of an instance, wherever it stands. */
+    /** Validates an instance name from any part of a request. */
     public static String parseInstance(String name) {
         if (!INSTANCE.matcher(name).matches()) {
             throw new IllegalArgumentException("an instance is 1 to 128 letters, digits, dots, colons, hyphens and"
@@ -62,7 +62,7 @@ public final class Identifiers {
         return name;
     }
 
-    /** What the parser makes of the text; {@code what} names it if it is malformed. */
+    /** Returns the parsed text. If it is malformed, the error message refers to it as {@code what}. */
     public static <T> T valid(String what, String text, Function<String, T> parser) {
         try {
             return parser.apply(text);

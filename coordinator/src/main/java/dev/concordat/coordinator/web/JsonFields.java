@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The fields of one JSON object of a request, each read as exactly one type: nothing is converted, null counts as absent, and
- * what was not asked for is refused by {@link #all}. Not thread-safe.
+ * Reads the fields of one JSON object in a request, each as exactly one type. Values are never coerced, null counts as
+ * absent, and {@link #all} rejects fields that were not read. Not thread-safe.
  */
 public final class JsonFields {
 
@@ -46,7 +46,7 @@ public final class JsonFields {
         return value == null ? null : Texts.reason(value);
     }
 
-    /** A string of any content, for a reader that judges it by a grammar of its own. */
+    /** Reads a string of any content, for a reader that validates it separately. */
     public String anyText(String field) {
         return required(field, optionalAnyText(field));
     }
@@ -62,7 +62,7 @@ public final class JsonFields {
         return value.stringValue();
     }
 
-    /** A string in a form of its own; {@code parser} says by an {@link IllegalArgumentException} what is wrong. */
+    /** Reads and parses a string. {@code parser} reports errors with an {@link IllegalArgumentException}. */
     public <T> T value(String field, Function<String, T> parser) {
         return required(field, optionalValue(field, parser));
     }
@@ -119,7 +119,7 @@ public final class JsonFields {
         return items;
     }
 
-    /** What the reader makes of the fields, provided that it asks for all of them. */
+    /** Returns the reader's result, and rejects the request if it has a field that the reader did not read. */
     public <T> T all(Function<JsonFields, T> reader) {
         T read = reader.apply(this);
         for (String name : object.propertyNames()) {

@@ -8,40 +8,41 @@ import org.apache.tomcat.util.net.SocketEvent;
 import org.springframework.http.HttpHeaders;
 
 /**
- * HTTP that keeps a connection after a 503. Tomcat closes it, as after a request that was not understood; then whoever is
- * asked to come back later comes back at once, for another connection, which costs an overloaded node more than the refusal.
+ * A Tomcat HTTP protocol that keeps the connection open after a 503. By default Tomcat closes it, as after a malformed
+ * request. A client that should retry later then reconnects immediately, which costs an overloaded node more than the
+ * rejection.
  *
- * <p>Tomcat looks at the status three times: before it writes the headers, when it writes them, and after all. It sees
- * {@link #KEPT} the first and the last time.
+ * <p>Tomcat reads the status three times: before writing the headers, while writing them, and after the request. The
+ * first and the last read return {@link #KEPT}.
  *
- * <p>Public because Tomcat makes it by its name.
+ * <p>Public because Tomcat instantiates it by class name.
  */
 public final class KeepAliveProtocol extends Http11NioProtocol {
 
-    /** Stands for a 503 after which the connection is kept; never sent. */
+    /** The placeholder status of a 503 that keeps the connection open; never sent. */
     static final int KEPT = 599;
 
     private static final int UNAVAILABLE = 503;
 
-    /** Free for those who embed Tomcat: its own parts use the first few. */
+    /** A note index that is free for applications that embed Tomcat, which itself uses the first few. */
     private static final int NOTE = 30;
 
     /**
-     * Each connection has one of these in each direction for as long as it is open, idle or not: with Tomcat's 8 KB, 1,500 of them took
-     * a tenth of a small heap. Most requests fit in, and larger ones come in pieces.
+     * The size of a connection's read buffer and write buffer, which it holds even while idle. With Tomcat's default of
+     * 8 KB, 1,500 connections used a tenth of a small heap. Most requests fit, and larger ones are read in pieces.
      */
     private static final int BUFFER_BYTES = 2_048;
 
     private final ThrottlingHandler inTurn = new ThrottlingHandler(getHandler());
 
-    /** With Tomcat's own settings but for the buffers. */
+    /** Creates the protocol with Tomcat's default settings, except for the buffer sizes. */
     public KeepAliveProtocol() {
         getEndpoint().setHandler(inTurn);
         getEndpoint().getSocketProperties().setAppReadBufSize(BUFFER_BYTES);
         getEndpoint().getSocketProperties().setAppWriteBufSize(BUFFER_BYTES);
     }
 
-    /** Asked between the first look and the second. */
+    /** Restores the real status. Tomcat calls this between its first and second read of the status. */
     @Override
     public boolean useCompression(Request request, Response response) {
         if (response.getStatus() == KEPT) {

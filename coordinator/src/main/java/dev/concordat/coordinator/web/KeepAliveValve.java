@@ -7,7 +7,7 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.springframework.http.HttpStatus;
 
-/** Marks the answers after which the connection is to be kept, for {@link KeepAliveProtocol}. */
+/** Marks the responses after which {@link KeepAliveProtocol} keeps the connection open. */
 final class KeepAliveValve extends ValveBase {
 
     KeepAliveValve() {

@@ -18,12 +18,17 @@ import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Tells those who ask another node than the leader whom to ask first, which spares them and the nodes a forwarded entry. */
+/**
+ * Adds the leader's URL to the responses of other nodes, so that clients contact the leader first and their entries
+ * need no forwarding.
+ */
 @Component
 @Order(AuthenticationFilter.ORDER + 3)
 final class LeaderFilter extends OncePerRequestFilter {
 
-    /** So old may be what a node says, less than an election takes; asking for it costs more than the header. */
+    /**
+     * How long the leader's URL is cached: less than an election takes. A lookup costs more than writing the header.
+     */
     static final long AGE = TimeUnit.MILLISECONDS.toNanos(100);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderFilter.class);
@@ -70,7 +75,7 @@ final class LeaderFilter extends OncePerRequestFilter {
         return known.leader();
     }
 
-    /** No request fails for a hint; a node that is ending may know nothing any more. */
+    /** Looks up the leader. This can fail while the node shuts down, and a hint must not fail a request. */
     private @Nullable String look() {
         try {
             return otherLeader.get();

@@ -10,8 +10,8 @@ import org.springframework.http.MediaType;
 import org.springframework.web.servlet.HandlerInterceptor;
 
 /**
- * Refuses, before anything is done, bodies that say of themselves that they may be anything, which Spring takes for a
- * mistake of its own, and calls whose answer the caller would not take, which Spring finds out when they are done.
+ * Rejects unusable media types before the controller runs. Spring treats a wildcard {@code Content-Type} as an internal
+ * error, and detects an unsatisfiable {@code Accept} header only after the request has taken effect.
  */
 final class MediaTypeGuard implements HandlerInterceptor {
 

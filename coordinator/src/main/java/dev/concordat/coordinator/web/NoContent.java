@@ -1,4 +1,4 @@
 package dev.concordat.coordinator.web;
 
-/** Body of a call that needs none: nothing, or an empty object. */
+/** The body of a request that needs none: absent, or an empty object. */
 public record NoContent() {}

@@ -22,7 +22,7 @@ import org.springdoc.core.customizers.OpenApiCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Completes the description of the API with what all calls have in common: the errors. */
+/** Adds the error responses that all operations share to the OpenAPI description. */
 @Configuration(proxyBeanMethods = false)
 class OpenApiConfiguration {
 
@@ -82,7 +82,7 @@ class OpenApiConfiguration {
         return schema;
     }
 
-    /** The order in which Spring finds controllers differs from run to run; that of names does not. */
+    /** Sorts paths and tags by name, because the order in which Spring finds controllers differs between runs. */
     private static void inOrder(OpenAPI api) {
         Paths paths = new Paths();
         api.getPaths().entrySet().stream()

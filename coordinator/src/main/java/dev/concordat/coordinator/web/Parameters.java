@@ -6,7 +6,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the parameters of searches. What is absent matches everything; what is malformed is refused. */
+/** Parses search parameters. An absent parameter matches everything, and a malformed one is rejected. */
 public final class Parameters {
 
     private static final Pattern SMALL_NUMBER = Pattern.compile("[0-9]{1,3}");
@@ -14,7 +14,7 @@ public final class Parameters {
 
     private Parameters() {}
 
-    /** What the parser makes of the parameter, or null if it is absent. */
+    /** Returns the parsed parameter, or null if it is absent. */
     public static <T> @Nullable T parsed(String parameter, @Nullable String text, Function<String, T> parser) {
         return text == null ? null : Identifiers.valid("the query parameter " + parameter, text, parser);
     }
@@ -24,7 +24,7 @@ public final class Parameters {
         return parsed(parameter, text == null ? null : Texts.keyword(text), parser);
     }
 
-    /** The size of a page: from 1 to {@code largest}, or {@code usual} if it is absent. */
+    /** Parses a page size from 1 to {@code largest}, or returns {@code usual} if it is absent. */
     public static int limit(@Nullable String text, int usual, int largest) {
         Integer given = parsed("limit", text, number -> {
             int limit = SMALL_NUMBER.matcher(number).matches() ? Integer.parseInt(number) : 0;
@@ -36,7 +36,7 @@ public final class Parameters {
         return given == null ? usual : given;
     }
 
-    /** A moment from 1970 to 9999, as ISO-8601 in UTC; null if it is absent. */
+    /** Parses an ISO-8601 UTC timestamp from 1970 to 9999, or returns null if it is absent. */
     public static @Nullable Instant instant(String parameter, @Nullable String text) {
         return parsed(parameter, text, moment -> {
             Instant instant = parse(moment);
@@ -52,7 +52,7 @@ public final class Parameters {
             try {
                 return Instant.parse(text);
             } catch (DateTimeException malformed) {
-                // Said below.
+                // Reported by the exception below.
             }
         }
         throw new IllegalArgumentException("write a UTC timestamp such as 2026-03-01T12:00:00Z");

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.stereotype.Component;
 
-/** Answers each part of a request as if it had come alone. Safe for use by many threads. */
+/** Handles each part of a batch request as if it were a separate request. Thread-safe. */
 @Component
 public final class Parts {
 
@@ -24,11 +24,11 @@ public final class Parts {
     }
 
     /**
-     * Begins that part; what goes wrong with it, then or later, does not concern the others.
+     * Starts one part. Its failure, now or later, does not affect the other parts.
      *
-     * @param counted whether it is the part for which the request itself was counted against the caller's rate
-     * @param part begins it
-     * @return what it is answered; throws nothing
+     * @param counted whether the request itself has already counted against the caller's rate limit for this part
+     * @param part starts the part's work
+     * @return the part's pending response, which never throws
      */
     public PendingCall<GroupedAnswer> begin(
             Caller caller, boolean counted, TransactionId id, Supplier<? extends PendingCall<?>> part) {

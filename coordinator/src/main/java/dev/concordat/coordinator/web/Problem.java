@@ -3,7 +3,7 @@ package dev.concordat.coordinator.web;
 import dev.concordat.protocol.ProblemType;
 import java.net.URI;
 
-/** Every kind of error that the API answers with (RFC 9457); the slug is the last part of its {@code type}. */
+/** The error types that the API returns (RFC 9457). The slug is the last part of the {@code type}. */
 public enum Problem {
     INVALID_REQUEST("invalid-request", 400, "The request is not valid"),
     ID_FROM_THE_FUTURE("id-from-the-future", 400, "The transaction id is in the future"),
@@ -57,17 +57,17 @@ public enum Problem {
         return title;
     }
 
-    /** Leads to the page about it, at whichever node answered. */
+    /** Returns the URI of the problem's documentation page, relative to the responding node. */
     public URI type() {
         return URI.create(ProblemType.PAGE + slug);
     }
 
-    /** Whether the caller is told when to come again. */
+    /** Whether the response has a {@code Retry-After} header. */
     boolean hasRetryAfter() {
         return this == UNAVAILABLE || this == OVERLOADED || this == HISTORY_UNAVAILABLE || this == RATE_LIMITED;
     }
 
-    /** The exception that answers with this problem. */
+    /** Creates the exception that responds with this problem. */
     public ProblemException because(String detail) {
         return new ProblemException(this, detail, null, null);
     }

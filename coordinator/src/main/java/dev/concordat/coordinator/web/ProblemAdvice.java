@@ -26,16 +26,16 @@ import org.springframework.web.bind.annotation.RestControllerAdvice;
 import org.springframework.web.context.request.async.AsyncRequestNotUsableException;
 import org.springframework.web.servlet.resource.NoResourceFoundException;
 
-/** Turns whatever ends a request into a problem. */
+/** Converts every exception that ends a request to a problem response. */
 @RestControllerAdvice
 final class ProblemAdvice {
 
     private static final Logger LOGGER = LoggerFactory.getLogger(ProblemAdvice.class);
 
-    /** Codings and versions of HTTP that the server does not speak: the request's fault, although their codes are 5xx. */
+    /** Statuses for unsupported transfer codings and HTTP versions: client errors, although the codes are 5xx. */
     private static final Set<Integer> NOT_SPOKEN = Set.of(501, 505);
 
-    /** What speaks of a request alone, and of no transaction. */
+    /** The problems that describe only the request and imply nothing about a transaction. */
     private static final Set<Problem> OF_THE_REQUEST = EnumSet.of(
             Problem.INVALID_REQUEST,
             Problem.UNAUTHENTICATED,
@@ -52,7 +52,7 @@ final class ProblemAdvice {
         this.writer = writer;
     }
 
-    /** The caller has gone: nobody is left to be told. */
+    /** The client has disconnected, so no response can be sent. */
     @ExceptionHandler
     void handle(AsyncRequestNotUsableException gone) {
         LOGGER.atDebug().setCause(gone).log("The client closed the connection");
@@ -66,7 +66,7 @@ final class ProblemAdvice {
         writer.write(problemOf(failure), request, response);
     }
 
-    /** What the caller is told of a failure. */
+    /** Maps a failure to the problem that the client receives. */
     static ProblemException problemOf(Exception failure) {
         return switch (failure) {
             case ProblemException problem -> problem;
@@ -108,8 +108,8 @@ final class ProblemAdvice {
     }
 
     /**
-     * The problem for an error of which nothing but the status is known: never one that says what became of a transaction,
-     * or that promises that nothing was decided.
+     * Returns the problem for an error of which only the status is known. It never states a transaction's outcome or
+     * promises that nothing was decided.
      */
     static ProblemException ofStatus(int status) {
         for (Problem problem : OF_THE_REQUEST) {

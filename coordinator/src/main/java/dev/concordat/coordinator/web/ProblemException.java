@@ -4,7 +4,7 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a request with a {@link Problem}. Without a stack trace: it is an answer, not a fault. */
+/** Ends a request with a {@link Problem}. It has no stack trace, because it is a response and not a fault. */
 public final class ProblemException extends RuntimeException {
 
     private static final long serialVersionUID = 1L;

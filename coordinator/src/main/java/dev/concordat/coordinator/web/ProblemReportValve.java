@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Answers what Tomcat refuses before any of our code sees it, such as a malformed address. Tomcat makes it by name, so it
- * is public and has no arguments.
+ * Writes problem responses for requests that Tomcat rejects before they reach the application, such as those with a
+ * malformed URL. Tomcat instantiates it by class name, so it is public and has a no-argument constructor.
  */
 public final class ProblemReportValve extends ErrorReportValve {
 

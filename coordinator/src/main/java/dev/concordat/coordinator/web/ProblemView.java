@@ -5,13 +5,13 @@ import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Body of every error.
+ * The body of every error response.
  *
- * @param type where it is explained; ends in the slug
+ * @param type the URI of the documentation page; ends in the slug
  * @param detail what happened, and what the caller should do next
- * @param transaction where the error has one
+ * @param transaction present if the error concerns a transaction
  * @param reason wire form of an {@link dev.concordat.protocol.AbortReason}, with {@code transaction-aborted}
- * @param history path of what is written down of the transaction, with {@code outcome-forgotten} where a history is kept
+ * @param history the transaction's path in the history, with {@code outcome-forgotten} if a history is kept
  */
 record ProblemView(
         URI type,
@@ -22,7 +22,7 @@ record ProblemView(
         @Nullable String reason,
         @Nullable String history) {
 
-    /** The same for who compares types with those that led nowhere. */
+    /** Returns a copy with the older form of the type, a name and not a link, for clients that compare against it. */
     ProblemView byName() {
         URI name = URI.create(ProblemType.NAME + ProblemType.slugOf(type.toString()));
         return new ProblemView(name, title, status, detail, transaction, reason, history);

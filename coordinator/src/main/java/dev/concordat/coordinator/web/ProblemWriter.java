@@ -14,7 +14,7 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Writes problems, whoever found them: a filter, a controller, Spring or Tomcat. Safe for use by many threads. */
+/** Writes problem responses for filters, controllers, Spring and Tomcat. Thread-safe. */
 @Component
 final class ProblemWriter {
 
@@ -43,8 +43,9 @@ final class ProblemWriter {
     }
 
     /**
-     * Services are updated after the coordinators, and a starter from before problems had pages takes a type that it does
-     * not know for a proxy's, and the outcome for unknown. It is told by what it sends and no other client does.
+     * Detects a starter version that predates the problem pages, by headers that no other client sends. Such a starter
+     * treats an unfamiliar type as a proxy's response and the outcome as unknown, and services are upgraded after the
+     * coordinators.
      */
     private static boolean isOlderStarter(HttpServletRequest request) {
         return "application/json, application/problem+json".equals(request.getHeader(HttpHeaders.ACCEPT))
@@ -61,17 +62,17 @@ final class ProblemWriter {
         if (problem.problem() == Problem.UNAUTHENTICATED) {
             response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"concordat\"");
         }
-        // Neither flushed nor of a length that is set: the container counts it, and until then the connection may be
-        // kept.
+        // Do not flush or set the length. The container sets it, and until then the connection can be marked to stay
+        // open.
         response.getOutputStream().write(body);
     }
 
-    /** Leaders are elected within one. */
+    /** Returns the {@code Retry-After} seconds. Except for overload this is 1, because an election takes less. */
     private static int secondsUntil(Problem isOver) {
         return isOver == Problem.OVERLOADED ? CROWD.secondsAway(System.nanoTime()) : 1;
     }
 
-    /** The fields of a problem that belongs to no transaction. */
+    /** Returns the fields of a problem that concerns no transaction. */
     static Map<String, Object> fields(ProblemException exception) {
         Map<String, Object> fields = new LinkedHashMap<>();
         Problem problem = exception.problem();

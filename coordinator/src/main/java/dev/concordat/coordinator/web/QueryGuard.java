@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 
-/** Refuses query parameters that the call does not know or that come twice: a typo must not widen a search. */
+/** Rejects unknown and repeated query parameters, so that a typo cannot widen a search. */
 final class QueryGuard implements HandlerInterceptor {
 
     @Override

@@ -3,12 +3,12 @@ package dev.concordat.coordinator.web;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * For how long a caller who is refused is asked to stay away: the more were refused lately the longer, as a refusal takes its part of
- * the node too, and of the machine that asks again. Thread-safe.
+ * Chooses the {@code Retry-After} delay for rejected requests. The delay grows with the number of recent rejections,
+ * because a rejection also costs resources on this node and on the retrying client. Thread-safe.
  */
 final class RetryAfterPolicy {
 
-    /** Refusals within a second that make it one second more. */
+    /** The number of rejections per second that adds one second to the maximum delay. */
     private static final int MANY = 50;
 
     private static final int LONGEST_SECONDS = 10;
@@ -19,10 +19,10 @@ final class RetryAfterPolicy {
     private int lately;
 
     /**
-     * Another one is refused.
+     * Records a rejection.
      *
      * @param nanos a reading of a monotonic clock
-     * @return seconds, at random: who was refused together must not come back together
+     * @return the delay in seconds, randomized so that clients rejected together do not retry together
      */
     synchronized int secondsAway(long nanos) {
         long passed = nanos - since;

@@ -10,7 +10,10 @@ import java.util.stream.Collectors;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 
-/** Turns away, before a request is looked at, whoever has no role for a call. What names no role is for operators. */
+/**
+ * Rejects callers that lack the endpoint's role, before the request is parsed. An endpoint that declares no role is
+ * restricted to operators.
+ */
 final class RoleGuard implements HandlerInterceptor {
 
     private static final Role[] NOBODY = {};

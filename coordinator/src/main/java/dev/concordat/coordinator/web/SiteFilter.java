@@ -14,7 +14,7 @@ import org.springframework.http.HttpHeaders;
 import org.springframework.stereotype.Component;
 import org.springframework.web.filter.OncePerRequestFilter;
 
-/** Refuses, before anything else looks at them, requests that a page of another site made a browser send. */
+/** Rejects cross-site browser requests before any other processing. */
 @Component
 @Order(AuthenticationFilter.ORDER - 1)
 final class SiteFilter extends OncePerRequestFilter {
@@ -45,7 +45,10 @@ final class SiteFilter extends OncePerRequestFilter {
         chain.doFilter(request, response);
     }
 
-    /** What a link may lead to; the API is none, nor is the console's feed, which has room for some viewers only. */
+    /**
+     * Whether the request is for a page, which other sites may link to. The API is not a page, nor is the console's
+     * feed, which serves a limited number of viewers.
+     */
     private static boolean isPage(HttpServletRequest request) {
         return READING.contains(request.getMethod())
                 && NO_PAGES.stream()

@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Reads the request bodies that the API knows, and takes nothing for what it is not: one JSON object in UTF-8, no key
- * twice, nothing after it. Safe for use by many threads.
+ * Parses the API's request bodies strictly: one JSON object in UTF-8, without type coercion, duplicate keys or trailing
+ * content. Thread-safe.
  */
 @Component
 final class StrictJson {
@@ -43,7 +43,11 @@ final class StrictJson {
         return readers.containsKey(type);
     }
 
-    /** @throws ProblemException if the body is not what that type is read from */
+    /**
+     * Parses a body.
+     *
+     * @throws ProblemException if the body is not valid for the type
+     */
     <T> T read(Class<T> type, byte[] body) {
         Function<JsonFields, ?> reader = readers.get(type);
         if (reader == null) {

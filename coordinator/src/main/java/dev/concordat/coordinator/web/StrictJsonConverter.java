@@ -10,7 +10,7 @@ import org.springframework.http.HttpOutputMessage;
 import org.springframework.http.MediaType;
 import org.springframework.http.converter.HttpMessageConverter;
 
-/** Lets controllers have what {@link StrictJson} reads. Safe for use by many threads. */
+/** Reads controllers' request bodies with {@link StrictJson}. Thread-safe. */
 final class StrictJsonConverter implements HttpMessageConverter<Object> {
 
     private final StrictJson json;
@@ -24,7 +24,7 @@ final class StrictJsonConverter implements HttpMessageConverter<Object> {
         return json.knows(type) && given != null && isJson(given);
     }
 
-    /** In any charset, or Spring would look for another converter, and find one that is not strict. */
+    /** Matches JSON in any charset, because Spring would otherwise fall back to a lenient converter. */
     private static boolean isJson(MediaType type) {
         return type.getType().equals("application")
                 && (type.getSubtype().equals("json") || type.getSubtype().endsWith("+json"));

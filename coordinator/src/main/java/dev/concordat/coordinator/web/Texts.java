@@ -3,12 +3,12 @@ package dev.concordat.coordinator.web;
 import dev.concordat.protocol.internal.TypedText;
 import java.util.Locale;
 
-/** Bounds of free text in requests, so that it can be stored, logged and shown as it is. */
+/** Limits free text in requests, so that it can be stored, logged and displayed unchanged. */
 public final class Texts {
 
     public static final int MAX_NAME = 200;
     public static final int MAX_REASON = 1_000;
-    /** Longest value that has a form of its own, before the form is looked at. */
+    /** The maximum length of a structured value, checked before it is parsed. */
     public static final int MAX_VALUE = 2_048;
 
     private static final int MAX_SHOWN = 60;
@@ -16,9 +16,9 @@ public final class Texts {
     private Texts() {}
 
     /**
-     * The text itself.
+     * Validates and returns the text.
      *
-     * @throws IllegalArgumentException if it is too long, or holds control characters or half a character
+     * @throws IllegalArgumentException if it is too long, or contains a control character or an unpaired surrogate
      */
     public static String checked(String text, int maxLength) {
         if (text.length() > maxLength) {
@@ -44,15 +44,15 @@ public final class Texts {
         return cut.replaceAll("\\p{Cc}+", " ").replaceAll("\\p{Cs}", "?");
     }
 
-    /** A keyword in its wire form, so that {@code READ_ONLY} is read as {@code read-only}. */
+    /** Normalizes a keyword to its wire form, so that {@code READ_ONLY} is read as {@code read-only}. */
     public static String keyword(String text) {
         return TypedText.trim(text).toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
-     * The {@link #keyword} of the text.
+     * Returns the {@link #keyword} of the text.
      *
-     * @throws IllegalArgumentException if it is neither of the two
+     * @throws IllegalArgumentException if it is neither {@code first} nor {@code second}
      */
     public static String oneOf(String text, String first, String second) {
         String word = keyword(text);
@@ -62,7 +62,7 @@ public final class Texts {
         throw new IllegalArgumentException("it must be " + first + " or " + second);
     }
 
-    /** A caller's words for use in a message: short, and without control characters. */
+    /** Quotes a caller's input for a message: truncated, and without control characters. */
     public static String shown(String text) {
         String printable = text.replaceAll("[\\p{Cntrl}\\p{Cs}]", "?");
         return "'" + (printable.length() <= MAX_SHOWN ? printable : printable.substring(0, MAX_SHOWN) + "…") + "'";

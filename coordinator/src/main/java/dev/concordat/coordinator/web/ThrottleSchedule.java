@@ -3,18 +3,22 @@ package dev.concordat.coordinator.web;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * When somebody who was refused is heard again: at once, unless many are refused. Who asks again as soon as he is refused, whatever he
- * is told, makes a loop, and a thousand of them would take all processors from those who got in. Thread-safe.
+ * Computes how long to delay a rejected client's next request: not at all, unless many requests are being rejected. A
+ * client that ignores {@code Retry-After} retries in a tight loop, and a thousand such clients would take all CPU time
+ * from accepted requests. Thread-safe.
  */
 public final class ThrottleSchedule {
 
-    /** Refusals in a second after which nobody waits: they take a twentieth of the processors. With more, all wait longer. */
+    /**
+     * The number of rejections per second that causes no delay; they use a twentieth of the CPU time. Above it, all
+     * delays grow.
+     */
     public static final int PER_SECOND = 250 * Runtime.getRuntime().availableProcessors();
 
-    /** Over the same connection may come an abort, which others wait for. */
+    /** The maximum delay. It is short because the connection may next carry an abort that others wait for. */
     static final long LONGEST = 1_500_000_000;
 
-    /** As many as a second has are told at once when there was nobody before. */
+    /** After a quiet period, one second's worth of rejections causes no delay. */
     private static final long BURST = 1_000_000_000;
 
     private static final long EACH = BURST / PER_SECOND;
@@ -23,10 +27,10 @@ public final class ThrottleSchedule {
     private boolean begun;
 
     /**
-     * How long somebody waits who may have been refused before or not: while others do, and not until the same moment as all who
-     * are new, or they would be a crowd of their own.
+     * Returns the delay for a new connection, whose client may or may not have been rejected before. It waits while
+     * others do, but for a random time, so that new connections do not form a burst of their own.
      *
-     * @return nanoseconds, at random
+     * @return the delay in nanoseconds
      */
     synchronized long ofNewcomer(long now) {
         long last = begun ? next - now : 0;
@@ -34,10 +38,10 @@ public final class ThrottleSchedule {
     }
 
     /**
-     * Another one is refused.
+     * Records a rejection.
      *
      * @param now a reading of a monotonic clock
-     * @return nanoseconds until he is heard again, {@link #LONGEST} at most
+     * @return nanoseconds until the client's next request is read, at most {@link #LONGEST}
      */
     synchronized long take(long now) {
         if (!begun || next - now < -BURST) {
@@ -45,7 +49,7 @@ public final class ThrottleSchedule {
             begun = true;
         }
         next = Math.min(next - now + EACH, LONGEST) + now;
-        // With no turns left, those who were refused together would come back together, time after time.
+        // When the schedule is full, add jitter, or clients rejected together would keep returning together.
         return next - now == LONGEST
                 ? ThreadLocalRandom.current().nextLong(LONGEST * 3 / 4, LONGEST + 1)
                 : Math.max(0, next - now);

@@ -11,23 +11,28 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.http.HttpHeaders;
 
 /**
- * Hears connections in their {@link ThrottleSchedule} while many are refused: one that was refused, and a new one, as it may be of somebody who
- * was refused over another. Until then a request stays with the kernel, and takes no buffers. Who is served goes on as ever, and
- * over the same connection nobody waits who has stayed away for as long as he was told. Thread-safe; waits on the thread of the
- * event, which is a virtual one.
+ * Delays reading from connections according to a {@link ThrottleSchedule} while many requests are being rejected. This
+ * applies to a connection whose request was rejected, and to a new one, whose client may have been rejected on another
+ * connection. A delayed request stays in the kernel and uses no buffers.
+ *
+ * <p>Connections whose requests are accepted are not delayed, nor is a client that honors {@code Retry-After} on the
+ * same connection. Thread-safe; sleeps on the event's thread, which is virtual.
  */
 final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
 
-    /** As the starter calls itself in its requests. It stays away, and may have something else to say over the same connection. */
+    /**
+     * The starter's {@code User-Agent}. The starter is exempt, because it backs off and may send other requests on the
+     * same connection.
+     */
     private static final String STARTER = "concordat-starter";
 
     private final AbstractEndpoint.Handler<NioChannel> handler;
     private final ThrottleSchedule turns = new ThrottleSchedule();
 
-    /** From when on each is heard, by a monotonic clock. New ones are not in it. */
+    /** The monotonic time from which each connection may be read. New connections have no entry. */
     private final Map<SocketWrapperBase<NioChannel>, Long> heardFrom = new ConcurrentHashMap<>();
 
-    /** How long the connection is not heard of which the calling thread has just refused a request, in nanoseconds. */
+    /** The delay, in nanoseconds, for the connection whose request the current thread has just rejected. */
     private final ThreadLocal<Long> unheard = ThreadLocal.withInitial(() -> 0L);
 
     ThrottlingHandler(AbstractEndpoint.Handler<NioChannel> handler) {
@@ -35,21 +40,21 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
     }
 
     /**
-     * Another request of the connection that the calling thread handles. If it was there as soon as the last one was refused, it is
-     * heard at once: by then it has buffers, which are worth more than its turn.
+     * Starts another request on the current thread's connection. A request that had already arrived when the previous
+     * one was rejected is not delayed: it holds buffers by then, and releasing them matters more than the schedule.
      */
     void begin() {
         unheard.remove();
     }
 
-    /** The request that the calling thread handles was refused, with so many seconds to stay away. */
+    /** Records that the current thread's request was rejected with the given {@code Retry-After} seconds. */
     void refused(Request request, String seconds) {
         if (!STARTER.equals(request.getHeader(HttpHeaders.USER_AGENT))) {
             unheard.set(Math.min(turns.take(System.nanoTime()), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds))));
         }
     }
 
-    /** Events of one connection wait for each other, so nothing is read of it while this sleeps. */
+    /** A connection's events are processed one at a time, so nothing is read from it while this method sleeps. */
     @Override
     public SocketState process(SocketWrapperBase<NioChannel> connection, SocketEvent event) {
         if (event == SocketEvent.OPEN_READ) {

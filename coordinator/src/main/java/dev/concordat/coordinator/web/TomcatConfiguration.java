@@ -6,7 +6,7 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Makes Tomcat's own refusals problems too, and keeps the connection of whoever shall come back later. */
+/** Configures Tomcat to return its own rejections as problems, and to keep connections open after a 503. */
 @Configuration(proxyBeanMethods = false)
 class TomcatConfiguration {
 

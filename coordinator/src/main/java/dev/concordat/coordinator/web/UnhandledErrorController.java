@@ -9,7 +9,7 @@ import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.RequestMapping;
 
-/** Answers errors that were found outside of controllers, of which only the status is known. */
+/** Responds to errors raised outside controllers, of which only the status is known. */
 @Controller
 @Hidden
 final class UnhandledErrorController implements ErrorController {

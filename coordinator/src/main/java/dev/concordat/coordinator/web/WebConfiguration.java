@@ -17,7 +17,7 @@ import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.StdSerializer;
 
-/** Puts the strict readers in front of Spring's own, and fixes how answers are written. */
+/** Registers the strict JSON converter ahead of Spring's own, and configures response serialization. */
 @Configuration(proxyBeanMethods = false)
 class WebConfiguration implements WebMvcConfigurer {
 
@@ -32,7 +32,7 @@ class WebConfiguration implements WebMvcConfigurer {
         builder.addCustomConverter(new StrictJsonConverter(json));
     }
 
-    /** None: see the class that starts the node. */
+    /** Returns a validator that supports nothing, because {@code CoordinatorApplication} excludes Bean Validation. */
     @Override
     public Validator getValidator() {
         return new Validator() {
@@ -61,14 +61,17 @@ class WebConfiguration implements WebMvcConfigurer {
                 builder.addModule(new SimpleModule().addSerializer(Instant.class, new MillisecondSerializer()));
     }
 
-    /** Three digits always, so that texts of instants can be compared. */
+    /** Writes instants with exactly three fractional digits, so that they can be compared as strings. */
     private static final class MillisecondSerializer extends StdSerializer<Instant> {
 
         private static final DateTimeFormatter FORM = DateTimeFormatter.ofPattern(
                         "uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
                 .withZone(ZoneOffset.UTC);
 
-        /** Most instants of one moment's answers are the same, and a form takes as long as the rest of an answer. */
+        /**
+         * The last formatted instant. Responses written together mostly share their instants, and formatting one takes
+         * as long as the rest of a response.
+         */
         private volatile Written last = new Written(Instant.EPOCH, FORM.format(Instant.EPOCH));
 
         private record Written(Instant instant, String text) {}

@@ -1,6 +1,6 @@
 /**
- * How this node speaks HTTP, whatever a call is about: who calls, strict JSON, bounds of requests, and problem details for all
- * that goes wrong.
+ * The HTTP infrastructure that all endpoints share: authentication, strict JSON, request limits, and problem details
+ * for every error.
  */
 @NullMarked
 package dev.concordat.coordinator.web;

@@ -3,7 +3,10 @@ package dev.concordat.coordinator.cli.aot;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the JVM uses what it was told to start quickly with. Another Java, a replaced jar, or one with an agent cannot. */
+/**
+ * Checks whether the JVM uses its configured AOT cache. It cannot with another Java version, a replaced jar, or an
+ * agent.
+ */
 public final class CacheCheck {
 
     private static final String OPTION = "-XX:AOTCache=";
@@ -11,10 +14,10 @@ public final class CacheCheck {
     private CacheCheck() {}
 
     /**
-     * What is to be said of it.
+     * Returns a warning if a cache is configured but unused.
      *
-     * @param options of the JVM
-     * @param info the system property {@code java.vm.info}, which tells whether anything is shared
+     * @param options the JVM's options
+     * @param info the system property {@code java.vm.info}, which shows whether class data sharing is active
      */
     public static Optional<String> complaint(List<String> options, String info) {
         if (info.contains("sharing")) {

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.springframework.util.FileSystemUtils;
 
 /**
- * The directory that is being filled. Until it is {@linkplain #finish finished} it has a mark, so that what a killed command has
- * left is taken away by the next one, and nothing else ever is.
+ * The directory that the jar is unpacked into. It has a marker file until it is {@linkplain #finish finished}, so that
+ * the next command deletes the leftovers of a killed one and never anything else.
  */
 final class Destination implements AutoCloseable {
 
@@ -20,7 +20,7 @@ final class Destination implements AutoCloseable {
 
     private final Path directory;
 
-    /** Locked for as long as somebody works here; the lock of a process that is killed goes with it. */
+    /** Locked while a process works in the directory. The lock is released if that process is killed. */
     private final FileChannel mark;
 
     private Destination(Path directory, FileChannel mark) {
@@ -29,9 +29,9 @@ final class Destination implements AutoCloseable {
     }
 
     /**
-     * Takes a directory that is empty, not there, or left unfinished.
+     * Claims a directory that is empty, missing, or left unfinished.
      *
-     * @throws ClientFailure if there is anything else in it, or if it is being filled at this moment
+     * @throws ClientFailure if it has other content, or another process is filling it
      */
     static Destination take(Path directory) throws IOException {
         if (Files.exists(directory) && !isFree(directory)) {
@@ -67,7 +67,7 @@ final class Destination implements AutoCloseable {
                     directory + " is being filled by another process", "Wait for that process to finish");
         }
         if (!Files.exists(directory.resolve(MARK))) {
-            throw notEmpty(directory); // It was finished between the look and the lock.
+            throw notEmpty(directory); // It was finished between the check and the lock.
         }
         TrainingRun.endThoseOf(directory);
         for (Path left : entries(directory)) {
@@ -77,14 +77,14 @@ final class Destination implements AutoCloseable {
         }
     }
 
-    /** Without the directory that a fresh ext4 volume has. */
+    /** Lists the entries, except for the {@code lost+found} of a fresh ext4 volume. */
     private static List<Path> entries(Path directory) throws IOException {
         try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> !file.endsWith("lost+found")).toList();
         }
     }
 
-    /** From now on it is never taken again. */
+    /** Removes the marker, so that the directory is never claimed again. */
     void finish() throws IOException {
         Files.delete(directory.resolve(MARK));
     }

@@ -15,7 +15,7 @@ final class StartOptions {
     private StartOptions() {}
 
     /**
-     * Writes them into the directory.
+     * Writes the files into the directory.
      *
      * @param demo whether to optimise for a short run that shares its machine
      * @return the argument file for {@code java}
@@ -41,7 +41,10 @@ final class StartOptions {
                 "# C1 alone: no warm-up, but much less throughput under sustained load.", "-XX:TieredStopAtLevel=1");
     }
 
-    /** In a flags file, because options in the argument file would override the user's, which come before it. */
+    /**
+     * Writes the defaults to a flags file, because options in the argument file would override the user's, which come
+     * first.
+     */
     private static List<String> forProduction(Path directory) throws IOException {
         Path defaults = Files.write(
                 directory.resolve(DEFAULTS),

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.springframework.util.FileSystemUtils;
 
-/** A node on this machine that nobody else knows, with transactions that touch nothing. Its JVM takes notes. */
+/** Runs a temporary, isolated node with dummy transactions, while its JVM records the AOT cache. */
 final class TrainingRun implements AutoCloseable {
 
     static final int TRANSACTIONS = 300;
@@ -38,7 +38,11 @@ final class TrainingRun implements AutoCloseable {
     private final Process process;
     private final HttpServer participant;
 
-    /** @param target in which it leaves the cache, and nothing else */
+    /**
+     * Starts the node.
+     *
+     * @param target the directory in which it leaves the cache, and nothing else
+     */
     TrainingRun(Path target, Path jar) throws IOException {
         directory = Files.createDirectory(target.resolve("practice"));
         url = URI.create("http://127.0.0.1:" + freePort() + "/");
@@ -58,7 +62,7 @@ final class TrainingRun implements AutoCloseable {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("log").toFile());
-        // Settings of the node that will run here are not for this one.
+        // The environment's settings are meant for the real node.
         start.environment().clear();
         process = start.start();
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly, "end of the training run"));
@@ -68,7 +72,7 @@ final class TrainingRun implements AutoCloseable {
         return "-XX:AOTCacheOutput=" + target.resolve(Unpack.CACHE);
     }
 
-    /** Ends the node of a command that was killed so that it could not do it itself. */
+    /** Kills the training node left behind by a command that was itself killed. */
     static void endThoseOf(Path target) {
         ProcessHandle.allProcesses()
                 .filter(process -> process.info().arguments().stream()
@@ -86,7 +90,7 @@ final class TrainingRun implements AutoCloseable {
         }
     }
 
-    /** What nodes are asked in their ordinary life. */
+    /** Sends the requests that a node typically serves. */
     void run() throws IOException, InterruptedException {
         awaitReadiness();
         participant.createContext("/", exchange -> {
@@ -133,14 +137,14 @@ final class TrainingRun implements AutoCloseable {
                     return;
                 }
             } catch (IOException notYet) {
-                // It is asked again.
+                // Retried below.
             }
             process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
         throw failed("did not start");
     }
 
-    /** Stops the node, which writes its notes then. */
+    /** Stops the node, which then writes the AOT cache. */
     void end() throws IOException, InterruptedException {
         process.destroy();
         if (!process.waitFor(STOP.toSeconds(), TimeUnit.SECONDS)) {

@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Unpacks the jar into a directory, lets a node of its own practise there, and keeps what the JVM learnt from it: classes
- * as they were loaded and linked, and what was called often. Nothing outside of the directory is touched.
+ * Unpacks the jar into a directory and creates an AOT cache there with a training run. The cache holds the loaded and
+ * linked classes and the profiles of frequently called methods. Nothing outside the directory is changed.
  */
 public final class Unpack {
 
-    /** How the command is called. */
+    /** The command's name. */
     public static final String COMMAND = "unpack";
 
     static final String CACHE = "coordinator.aot";
@@ -30,13 +30,13 @@ public final class Unpack {
     }
 
     /**
-     * Does it. Takes up to a minute on a slow machine.
+     * Unpacks the jar and creates the cache. Takes up to a minute on a slow machine.
      *
-     * @param to a directory that is empty, not there, or left half-way by a command that was killed: the jar of a node that runs
-     *     must never be replaced
-     * @param demo whether nodes use the C1 compiler alone and the default heap size of the JVM
-     * @return what {@code java} takes to start a node: {@code @}, and the file with its options
-     * @throws ClientFailure if it cannot be done; the next try begins anew
+     * @param to a directory that is empty, missing, or left unfinished by a killed command, because the jar of a
+     *     running node must never be replaced
+     * @param demo whether nodes use only the C1 compiler, and the JVM's default heap size
+     * @return the {@code java} argument that starts a node: {@code @} followed by the options file
+     * @throws ClientFailure on failure; the next attempt starts from scratch
      */
     public static String into(Path to, boolean demo, PrintStream progress) {
         Path jar = Path.of(System.getProperty("java.class.path", "")).toAbsolutePath();
@@ -72,7 +72,7 @@ public final class Unpack {
         return StartOptions.write(target, target.resolve(jar.getFileName()), demo);
     }
 
-    /** By the tool that Spring Boot puts into the jar, which has to be told that the directory may have a file. */
+    /** Extracts the jar with Spring Boot's bundled tool, which needs {@code --force} for a non-empty directory. */
     private void extract() throws IOException, InterruptedException {
         Process tool = new ProcessBuilder(
                         java(),
@@ -95,7 +95,7 @@ public final class Unpack {
         }
     }
 
-    /** That of this process: what it learnt is of no use to another one. */
+    /** Returns this process's {@code java}, because the AOT cache is useless to any other. */
     static String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }

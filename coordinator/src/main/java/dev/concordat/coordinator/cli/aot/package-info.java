@@ -1,4 +1,6 @@
-/** Lays the jar out on a disk with what the JVM learnt of it, so that a node is ready in half the time. No node knows it. */
+/**
+ * Unpacking of the jar with an AOT cache, which halves a node's startup time. A node does not need this package to run.
+ */
 @NullMarked
 package dev.concordat.coordinator.cli.aot;
 

@@ -20,31 +20,31 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Looks, and looks again after a while at what is suspicious: what is reported about a transaction was found both times,
- * so that transactions under way give no alarm.
+ * Runs the {@code audit} and {@code lost} commands. The audit checks suspicious transactions a second time after a
+ * delay, and reports only findings from both passes, so that in-flight transactions cause no false alarms.
  */
 public final class Audit {
 
-    /** First argument of the command. */
+    /** The name of the audit command. */
     public static final String COMMAND = "audit";
 
-    /** First argument of the command that lists what a restore has lost. */
+    /** The name of the command that lists the decisions lost in a restore. */
     public static final String LOST = "lost";
 
     private static final int COULD_NOT_ASK = 1;
 
     private Audit() {}
 
-    /** What is done with the options, and the exit code that comes of it. */
+    /** The body of a command, which returns the exit code. */
     private interface Work {
         int run(Options options, Secrets secrets);
     }
 
     /**
-     * Audits, and reports on {@code out}; progress and what goes wrong go to {@code err}.
+     * Runs the audit and prints the report to {@code out}; progress and errors go to {@code err}.
      *
-     * @param arguments after the name of the command
-     * @return exit code: 0 nothing wrong, 3 violations, 4 warnings, 1 could not ask
+     * @param arguments the arguments after the command's name
+     * @return exit code: 0 nothing wrong, 3 violations, 4 warnings, 1 the query failed
      */
     public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         if (Options.wantsHelp(arguments)) {
@@ -61,10 +61,10 @@ public final class Audit {
     }
 
     /**
-     * Lists the prepared branches whose decision a restore has lost, the evidence, and the SQL that ends them.
+     * Lists the prepared branches whose decision a restore has lost, the evidence, and the SQL that completes them.
      *
-     * @param arguments after the name of the command
-     * @return exit code: 0 nothing is lost, 4 something is, 1 could not ask
+     * @param arguments the arguments after the command's name
+     * @return exit code: 0 nothing is lost, 4 something is, 1 the query failed
      */
     public static int lost(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         if (Options.wantsHelp(arguments)) {
@@ -97,7 +97,7 @@ public final class Audit {
             err.println(start + failure.getMessage());
             return COULD_NOT_ASK;
         } catch (RuntimeException unforeseen) {
-            // Its message may hold what must not be printed.
+            // Its message may contain secrets, so it is not printed.
             err.println(start + "Unexpected error ("
                     + unforeseen.getClass().getName()
                     + (unforeseen.getCause() == null
@@ -144,7 +144,7 @@ public final class Audit {
         return new Result(first, Judge.standing(findings, again), urls(options), invocation);
     }
 
-    /** Nodes speak plain HTTP (ADR 7), so this is no reason to refuse, but one to say so. */
+    /** Warns if the token is sent unencrypted. Nodes may use plain HTTP (ADR 7), so this is not an error. */
     private static void warnOfToken(Options options, Secrets secrets, PrintStream err) {
         if (secrets.token() != null) {
             CoordinatorUrls.inTheOpen(options.coordinators())

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
 import java.sql.SQLException;
 
-/** Why a database could not be read, and what to do about it, by the error's SQLSTATE. */
+/** Maps a database error to a message with a fix, based on its SQLSTATE. */
 final class DatabaseFailure {
 
     private DatabaseFailure() {}

@@ -22,9 +22,9 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one database, each time over a connection of its own that can write nothing. What is prepared is read before the
- * fence, so that a branch that is committed in between is seen in both, and not in neither. Bounded: connecting 10 s,
- * a statement 30 s, and by {@link ReadBounds}. Thread-safe.
+ * Reads one database, each time over a new read-only connection. Prepared transactions are read before the fence, so
+ * that a branch that commits in between appears in both and not in neither. Connecting is limited to 10 s, a statement
+ * to 30 s, and the data by {@link ReadBounds}. Thread-safe.
  */
 final class DatabaseReader {
 
@@ -42,7 +42,7 @@ final class DatabaseReader {
                    current_setting('autovacuum_freeze_max_age')::bigint as freeze
             """;
 
-    /** Locks of a prepared transaction belong to no process; who holds them is told by the lock on its own xid. */
+    /** A prepared transaction's locks have no process, so their holder is identified by the lock on its own xid. */
     static final String PREPARED = """
             with held as (select * from pg_locks where pid is null),
             locked as (
@@ -90,17 +90,17 @@ final class DatabaseReader {
         return properties;
     }
 
-    /** What is prepared, and the fence rows of the time since. */
+    /** Reads the prepared transactions, and the fence rows of the given recent period. */
     DatabaseReading recent(Duration since) {
         return read(connection -> fence.recent(connection, since));
     }
 
-    /** What is prepared, and the fence rows of these transactions, however old. */
+    /** Reads the prepared transactions, and the fence rows of these transactions regardless of age. */
     DatabaseReading of(Collection<TransactionId> transactions) {
         return read(connection -> fence.of(connection, transactions));
     }
 
-    /** How a look reads the fence. */
+    /** The fence query of one pass. */
     private interface FenceQuery {
         FenceReader.Rows read(Connection connection) throws SQLException;
     }
@@ -119,7 +119,7 @@ final class DatabaseReader {
     private DatabaseReading read(FenceQuery query) {
         try (Connection connection = DriverManager.getConnection(url.url(), properties)) {
             connection.setReadOnly(true);
-            // A snapshot for all statements would be older than what is prepared, and hide what was committed since.
+            // A single snapshot would predate the list of prepared transactions, and hide the commits made since.
             connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {
@@ -166,7 +166,7 @@ final class DatabaseReader {
         }
     }
 
-    /** Reads what there is, and tells whether there is more. */
+    /** Reads the prepared transactions up to the limit, and returns whether there are more. */
     private boolean prepared(Connection connection, List<PreparedBranch> prepared, List<String> unreadable)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(PREPARED)) {

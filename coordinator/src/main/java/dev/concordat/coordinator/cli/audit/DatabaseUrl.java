@@ -7,11 +7,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a database is.
+ * A parsed JDBC URL.
  *
- * @param url for the driver
- * @param place host and port as they were written
- * @param name of the database
+ * @param url the URL for the driver
+ * @param place host and port as written
+ * @param name the database name
  */
 record DatabaseUrl(String url, String place, String name) {
 
@@ -19,7 +19,11 @@ record DatabaseUrl(String url, String place, String name) {
             Pattern.compile("jdbc:postgresql:(?://(?<place>[^/?@]+)/)?(?<name>[^/?@:]+)(?<query>\\?.*)?");
     private static final Pattern SECRET = Pattern.compile("[?&](ssl)?password=", Pattern.CASE_INSENSITIVE);
 
-    /** @throws ClientFailure if it is not of PostgreSQL, names no database, or has a password in it */
+    /**
+     * Parses a URL.
+     *
+     * @throws ClientFailure if it is not a PostgreSQL URL, names no database, or contains a password
+     */
     static DatabaseUrl parse(String text) {
         Matcher form = FORM.matcher(text);
         if (SECRET.matcher(text).find()) {
@@ -36,12 +40,12 @@ record DatabaseUrl(String url, String place, String name) {
         return new DatabaseUrl(text, place == null ? "localhost" : place, form.group("name"));
     }
 
-    /** Without what may be nobody's business. */
+    /** Returns the URL without its parameters, which may be sensitive. */
     String shown() {
         return url.replaceAll("(?s)\\?.*", "");
     }
 
-    /** A password can have any character in it, so where one may be, nothing can be told from it. */
+    /** Hides the whole text if it may contain a password, which can have any character and so cannot be cut out. */
     private static String harmless(String text) {
         return text.contains("@") || text.toLowerCase(Locale.ROOT).contains("pass")
                 ? "…"

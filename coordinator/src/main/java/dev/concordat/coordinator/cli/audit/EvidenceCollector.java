@@ -32,15 +32,18 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks at all databases, then asks the coordinators, {@value #AT_ONCE} questions at a time.
+ * Collects the audit's evidence: it reads all databases and then queries the coordinators, {@value #AT_ONCE} requests
+ * at a time.
  *
- * <p>The order matters while transactions are under way. A row that is visible was decided about before it was read, so
- * the coordinators, asked later, know the decision; were they asked first, every commit in between would look like one
- * that nobody decided. What is prepared is read before the fence, so that a branch that is committed in between is seen
- * twice, not never. What remains is made by steps that happen between the two: a branch that is seen prepared, then is
- * committed and acknowledged before the coordinator is asked; one whose row comes after its database was read; rows that
- * {@code --since} cuts off. The second look reads those transactions by name, however old, and again databases before
- * coordinators: whatever was acknowledged by the first look must be in the databases by the second.
+ * <p>The order matters while transactions are in flight. A visible row was decided before it was read, so the
+ * coordinators, queried later, know the decision. If they were queried first, every commit in between would appear
+ * undecided. Prepared transactions are read before the fence, so that a branch that commits in between is seen twice
+ * and not missed.
+ *
+ * <p>The remaining false findings come from events between the two steps: a branch that is seen as prepared but commits
+ * and acknowledges before the coordinator is queried, a row written after its database was read, and rows that {@code
+ * --since} cuts off. The second pass reads those transactions by id, regardless of age, and again reads the databases
+ * first: anything acknowledged by the first pass must be in the databases by the second.
  */
 final class EvidenceCollector {
 
@@ -73,8 +76,8 @@ final class EvidenceCollector {
     }
 
     /**
-     * At what is prepared, at the fence rows of the time since, at all transactions that are decided and not complete, and
-     * at those of the time that are committed: of them no row may be left anywhere.
+     * Runs the first pass. It reads the prepared transactions, the period's fence rows, and all decided but incomplete
+     * transactions. It also lists the period's committed transactions, because all their rows may have been lost.
      */
     Evidence first(Duration since) {
         lostUntil = coordinators.lostUntil();
@@ -91,20 +94,23 @@ final class EvidenceCollector {
         return new Evidence(cluster, clock.instant(), readings, words, Homes.of(readings), listing.cutShort(), purge());
     }
 
-    /** At these transactions only. */
+    /** Runs the second pass, over the given transactions only. */
     Evidence second(SortedSet<TransactionId> suspects, Homes homes) {
         List<DatabaseReading> readings = of(suspects);
         SortedMap<TransactionId, Word> words = ask(suspects);
         return new Evidence(cluster, clock.instant(), readings, words, homes.and(Homes.of(readings)), false, purge());
     }
 
-    /** Until when decisions may have been lost in a restore, as the last look was told; null if there was none. */
+    /**
+     * Returns the time up to which a restore may have lost decisions, as of the last pass; null if there was no
+     * restore.
+     */
     @Nullable
     Instant lostUntil() {
         return lostUntil;
     }
 
-    /** At what is prepared and was lost in a restore, with all its fence rows, however old. */
+    /** Reads the prepared transactions whose decision a restore lost, with all their fence rows regardless of age. */
     Evidence lost() {
         lostUntil = coordinators.lostUntil();
         List<DatabaseReading> readings = lostUntil == null ? List.of() : of(new TreeSet<>());

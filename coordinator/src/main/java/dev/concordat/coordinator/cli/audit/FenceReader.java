@@ -18,7 +18,10 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Asks for what our cluster's fence of one database holds, over connections that it is given. Thread-safe. */
+/**
+ * Reads the audited cluster's rows from one database's fence table, over connections that the caller supplies.
+ * Thread-safe.
+ */
 final class FenceReader {
 
     private static final int FETCH = 5_000;
@@ -47,10 +50,10 @@ final class FenceReader {
     }
 
     /**
-     * Rows as one look wants them.
+     * The fence rows of one pass.
      *
-     * @param foreign how many other rows, of other clusters, there are
-     * @param cutShort whether there are more than were read
+     * @param foreign the number of rows that belong to other clusters
+     * @param cutShort whether there are more rows than were read
      */
     record Rows(List<FenceRow> rows, long foreign, boolean cutShort) {
 
@@ -65,7 +68,7 @@ final class FenceReader {
         }
     }
 
-    /** The rows of the time since, the newest if there are too many. */
+    /** Reads the rows of the given recent period, or the newest of them if there are too many. */
     Rows recent(Connection connection, Duration since) throws SQLException {
         List<FenceRow> found = new ArrayList<>();
         boolean cutShort = read(connection, found, OF_OUR_CLUSTER, statement -> {
@@ -76,7 +79,7 @@ final class FenceReader {
         return new Rows(found, foreign(connection, since), cutShort);
     }
 
-    /** The rows of these transactions, however old; {@value #BATCH} transactions a question. */
+    /** Reads the rows of these transactions regardless of age, with {@value #BATCH} transactions per query. */
     Rows of(Connection connection, Collection<TransactionId> transactions) throws SQLException {
         List<String> ids = transactions.stream().map(TransactionId::value).toList();
         List<FenceRow> found = new ArrayList<>();
@@ -93,12 +96,15 @@ final class FenceReader {
         return new Rows(found, 0, cutShort);
     }
 
-    /** Sets what a statement asks for. */
+    /** Binds a statement's parameters. */
     private interface Parameters {
         void set(PreparedStatement statement) throws SQLException;
     }
 
-    /** Adds what one question finds, which asks for one row more than is wanted, and tells whether that one is there. */
+    /**
+     * Adds the rows of one query, which requests one row more than the limit, and returns whether that extra row
+     * exists.
+     */
     private boolean read(Connection connection, List<FenceRow> found, String sql, Parameters parameters)
             throws SQLException {
         try (PreparedStatement statement = connection.prepareStatement(sql)) {
@@ -135,7 +141,9 @@ final class FenceReader {
         }
     }
 
-    /** Who has rows in the whole fence, since a database that was restored to an earlier time has no recent ones. */
+    /**
+     * Returns the participants with rows of any age, because a database restored to an earlier time has no recent rows.
+     */
     SortedSet<String> participants(Connection connection) throws SQLException {
         SortedSet<String> found = new TreeSet<>();
         try (PreparedStatement statement = connection.prepareStatement(PARTICIPANTS)) {
@@ -150,7 +158,7 @@ final class FenceReader {
         return found;
     }
 
-    /** When the oldest row, of whichever cluster, was written; null if there is none. */
+    /** Returns when the oldest row of any cluster was written; null if there is none. */
     static @Nullable Instant oldestRow(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery("select min(created_at) from concordat_fence")) {

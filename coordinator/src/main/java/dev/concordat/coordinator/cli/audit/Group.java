@@ -13,9 +13,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Findings that one thing brought about, such as a participant that is down: to be read, and ended, as one.
+ * Findings with a common cause, such as a participant that is down, which are reported and fixed together.
  *
- * @param findings the one that has stood longest first
+ * @param findings oldest first
  */
 record Group(List<Finding> findings) {
 
@@ -44,7 +44,9 @@ record Group(List<Finding> findings) {
         }
     }
 
-    /** In the order of the first finding of each; those that are about no transaction stand alone. */
+    /**
+     * Groups findings, in the order of each group's first one. Findings that concern no transaction are not grouped.
+     */
     static List<Group> of(Collection<Finding> findings) {
         Map<Object, List<Finding>> groups = new LinkedHashMap<>();
         findings.forEach(finding -> groups.computeIfAbsent(

@@ -11,7 +11,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The result for programs. Fields are added, never renamed; absent ones are left out. */
+/** Formats the audit result as JSON. Fields may be added but are never renamed; absent ones are omitted. */
 final class JsonReport {
 
     private static final JsonMapper JSON =

@@ -16,7 +16,7 @@ import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** What a restore has lost, transaction by transaction, with the SQL that ends it. */
+/** Reports each transaction whose decision a restore has lost, with the SQL that completes it. */
 final class LostReport {
 
     static final String USAGE = """
@@ -47,10 +47,10 @@ final class LostReport {
     private final List<Loss> losses;
 
     /**
-     * Lays out what was found.
+     * Creates the report.
      *
      * @param until null if the cluster was never restored
-     * @param urls of the databases, as they may be shown
+     * @param urls the database URLs, in a form that is safe to print
      */
     LostReport(Evidence evidence, @Nullable Instant until, Map<String, String> urls) {
         this.evidence = evidence;

@@ -15,13 +15,13 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was asked for.
+ * The parsed options of the {@code audit} and {@code lost} commands.
  *
- * @param databases by the names under which they are reported
- * @param user role of the databases; null for the driver's choice
- * @param tokenFile that the token for the coordinators is in; null if the environment has it, or none is wanted
+ * @param databases keyed by their names in the report
+ * @param user the database role; null for the driver's default
+ * @param tokenFile the file with the coordinators' token; null if it is in the environment or not required
  * @param since how far back fence rows are read
- * @param settle how long after the first look suspicious transactions are looked at again
+ * @param settle the delay after the first pass before suspicious transactions are checked again
  * @param fenceRetention the shortest among the participants; zero if none of them purges
  */
 record Options(
@@ -68,13 +68,13 @@ record Options(
         coordinators = List.copyOf(coordinators);
     }
 
-    /** Whether help is all that is wanted. */
+    /** Whether the arguments request help. */
     static boolean wantsHelp(List<String> arguments) {
         return arguments.contains("--help") || arguments.contains("-h") || arguments.contains("help");
     }
 
     /**
-     * Reads arguments.
+     * Parses the arguments.
      *
      * @param known options that take a value
      * @throws ClientFailure if an argument is unknown, malformed or missing
@@ -153,7 +153,7 @@ record Options(
                 return duration;
             }
         } catch (IllegalArgumentException malformed) {
-            // Answered below, as what is too long.
+            // Reported below, like a duration that is too long.
         }
         throw new ClientFailure(
                 "--" + name + "=" + text + " is not usable",

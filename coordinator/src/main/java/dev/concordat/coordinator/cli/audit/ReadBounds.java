@@ -1,11 +1,12 @@
 package dev.concordat.coordinator.cli.audit;
 
 /**
- * How much is read of one database.
+ * Limits how much is read from one database.
  *
- * @param rows of the fence a question; more are said
- * @param prepared transactions; more are said
- * @param participants that have rows in the fence; of the others it is not known whether this database is their home
+ * @param rows fence rows per query; truncation is reported
+ * @param prepared prepared transactions; truncation is reported
+ * @param participants participants with rows in the fence; for any beyond the limit it is unknown whether they use this
+ *     database
  */
 record ReadBounds(int rows, int prepared, int participants) {
 

@@ -13,12 +13,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What is reported.
+ * The result of an audit.
  *
- * @param evidence of the first look
- * @param findings that stand, the worst first
- * @param urls of the databases, as they may be shown
- * @param invocation how commands that are proposed are typed
+ * @param evidence the evidence of the first pass
+ * @param findings the confirmed findings, worst first
+ * @param urls the database URLs, in a form that is safe to print
+ * @param invocation builds the command lines of suggested commands
  */
 record Result(Evidence evidence, List<Finding> findings, Map<String, String> urls, Invocation invocation) {
 
@@ -36,7 +36,7 @@ record Result(Evidence evidence, List<Finding> findings, Map<String, String> url
                 .count();
     }
 
-    /** How many transactions have which status, unknown and forgotten ones too. */
+    /** Counts the transactions by status, including unknown and forgotten ones. */
     SortedMap<String, Integer> statuses() {
         SortedMap<String, Integer> counts = new TreeMap<>();
         for (Word word : evidence.words().values()) {

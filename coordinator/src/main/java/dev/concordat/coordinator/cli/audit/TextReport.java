@@ -15,10 +15,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** The result for people. */
+/** Formats the audit result as human-readable text. */
 final class TextReport {
 
-    /** Of one group; enough to see whether a transaction that somebody asks about is among them. */
+    /** The number of transactions listed per group: enough to check whether a particular one is among them. */
     private static final int SHOWN = 10;
 
     private TextReport() {}

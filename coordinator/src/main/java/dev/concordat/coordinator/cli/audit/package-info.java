@@ -1,6 +1,6 @@
 /**
- * The command {@code audit} of this jar. It reads the participants' databases, asks the coordinators, and reports what
- * contradicts what. It shares nothing with a running node, and changes nothing anywhere.
+ * The jar's {@code audit} command. It reads the participants' databases, queries the coordinators, and reports
+ * contradictions. It shares nothing with a running node and is read-only.
  */
 @NullMarked
 package dev.concordat.coordinator.cli.audit;

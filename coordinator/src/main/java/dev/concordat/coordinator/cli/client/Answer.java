@@ -4,9 +4,9 @@ import dev.concordat.protocol.ProblemType;
 import tools.jackson.databind.JsonNode;
 
 /**
- * What a coordinator says to a call of its API: a result, or a problem that another node would not see otherwise.
+ * A coordinator's API response: a result, or a problem that any other node would return as well.
  *
- * @param status of HTTP
+ * @param status the HTTP status
  */
 public record Answer(int status, JsonNode body) {
 
@@ -16,12 +16,12 @@ public record Answer(int status, JsonNode body) {
         return status >= FIRST_ERROR;
     }
 
-    /** Short name of the problem; empty if it is none of a coordinator's. */
+    /** Returns the problem's slug; empty if it is not a coordinator's problem. */
     public String slug() {
         return ProblemType.slugOf(body.path("type").asString(""));
     }
 
-    /** The problem in the coordinator's own words, which say what to do next. */
+    /** Converts the problem to a failure with the coordinator's own text, which includes the fix. */
     public ClientFailure failure() {
         return new ClientFailure(
                 sentence(body.path("title").asString("The coordinator answers " + status)),

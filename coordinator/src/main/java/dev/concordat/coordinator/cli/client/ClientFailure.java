@@ -1,11 +1,14 @@
 package dev.concordat.coordinator.cli.client;
 
-/** Why a command cannot be carried out; the message is one paragraph for people that names the remedy, and holds no secret. */
+/**
+ * Thrown when a command cannot be executed. The message is one paragraph for the user that includes the fix and no
+ * secrets.
+ */
 public final class ClientFailure extends RuntimeException {
 
     private static final long serialVersionUID = 1L;
 
-    /** Two sentences without their full stops: what is wrong, and what to do about it. */
+    /** Creates the failure from two sentences without full stops: the problem and the fix. */
     public ClientFailure(String problem, String remedy) {
         super(Printable.of((problem + ". " + remedy + ".").replaceAll("\\s+", " ")));
     }

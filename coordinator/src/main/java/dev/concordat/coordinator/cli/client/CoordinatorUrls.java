@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Addresses of coordinators, as the option {@code --coordinator} has them. */
+/** Parses and classifies the coordinator URLs of the {@code --coordinator} option. */
 public final class CoordinatorUrls {
 
     private static final Pattern FORM = Pattern.compile("https?://[^/?#@\\s]+/?");
@@ -15,9 +15,9 @@ public final class CoordinatorUrls {
     private CoordinatorUrls() {}
 
     /**
-     * Reads lists with commas between; a trailing comma is ignored.
+     * Parses comma-separated lists; a trailing comma is ignored.
      *
-     * @throws ClientFailure if one is not the address of a coordinator; what may be a password in it is not repeated
+     * @throws ClientFailure if an entry is not a coordinator URL; the message omits any password in it
      */
     public static List<URI> parse(List<String> given) {
         List<URI> found = new ArrayList<>();
@@ -37,7 +37,7 @@ public final class CoordinatorUrls {
                     return uri.resolve("/");
                 }
             } catch (IllegalArgumentException malformed) {
-                // Answered below.
+                // Reported below.
             }
         }
         throw new ClientFailure(
@@ -45,14 +45,14 @@ public final class CoordinatorUrls {
                 "Write http://host:port or https://host:port, with nothing before the host or after the port");
     }
 
-    /** Those to which whatever is sent can be read on the way. */
+    /** Returns the URLs whose traffic crosses the network unencrypted. */
     public static List<URI> inTheOpen(List<URI> urls) {
         return urls.stream()
                 .filter(url -> url.getScheme().equals("http") && !isLoopback(url))
                 .toList();
     }
 
-    /** Whether nothing that is sent there leaves this machine. */
+    /** Whether traffic to the URL stays on this machine. */
     public static boolean isLoopback(URI url) {
         try {
             return InetAddress.getByName(url.getHost()).isLoopbackAddress();

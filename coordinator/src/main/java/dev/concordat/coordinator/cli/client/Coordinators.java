@@ -29,10 +29,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The nodes of a cluster, as a command asks them: the next one when one does not answer, each up to {@value #ROUNDS}
- * times. A call takes at most 15 s, an answer at most 32 MiB. Thread-safe.
+ * The commands' HTTP client for a cluster. It fails over to the next node when one does not respond, and tries each up
+ * to {@value #ROUNDS} times. A request is limited to 15 s and a response to 32 MiB. Thread-safe.
  *
- * <p>All methods throw {@link ClientFailure} if no node answers, or they want a token.
+ * <p>All methods throw {@link ClientFailure} if no node responds, or the nodes require a valid token.
  */
 public final class Coordinators {
 
@@ -46,11 +46,11 @@ public final class Coordinators {
     private static final int HALF_A_SECOND = 500;
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** Said by a node of itself: another one may do better. */
+    /** Problems specific to one node, for which another node is tried. */
     private static final Set<String> PASSING =
             Set.of("", "unavailable", "overloaded", "outcome-unknown", "rate-limited", "internal-error");
 
-    /** Java's own settings: the command has no certificates but those. */
+    /** Names the JVM's trust store and key store settings, which are the command's only source of certificates. */
     private static final String STORES = "this command (-Djavax.net.ssl.trustStore and -Djavax.net.ssl.keyStore before"
             + " -jar, see docs/security.md)";
 
@@ -71,7 +71,7 @@ public final class Coordinators {
         return urls;
     }
 
-    /** Until when decisions may have been lost in a restore; null if the cluster was never restored. */
+    /** Returns the time up to which a restore may have lost decisions; null if the cluster was never restored. */
     public @Nullable Instant lostUntil() {
         Answer answer = get("v1/cluster", "members");
         if (answer.isProblem()) {
@@ -82,15 +82,16 @@ public final class Coordinators {
     }
 
     /**
-     * Asks.
+     * Sends a GET request.
      *
-     * @param field that every result of this call has: an answer of another service must not pass for one
+     * @param field a field that every result of this request has, so that another service's response is not mistaken
+     *     for one
      */
     public Answer get(String path, String field) {
         return anyone(url -> meaning(url, field, call(request(url, path, true).build())));
     }
 
-    /** Has something done that may be done twice. */
+    /** Sends a POST request, which must be safe to repeat. */
     public Answer post(String path, String field, String body) {
         return anyone(url -> meaning(
                 url,
@@ -102,9 +103,9 @@ public final class Coordinators {
     }
 
     /**
-     * Copies what a call gives into a file that is there.
+     * Downloads a response body into an existing file.
      *
-     * @param progress is told now and then how many bytes there are
+     * @param progress periodically receives the number of bytes copied
      */
     public void download(String path, Path to, LongConsumer progress) {
         anyone(url -> {
@@ -121,12 +122,12 @@ public final class Coordinators {
         });
     }
 
-    /** Asks one node once, whatever it says. The token goes only to nodes that were named. */
+    /** Sends one request to one node and returns any response. The token is sent only to nodes that the user named. */
     public Probe probe(URI node, String path) throws IOException {
         return probe(node, path, urls.contains(node));
     }
 
-    /** Whether a node answers those who show no token. */
+    /** Whether a node serves requests without a token. */
     public boolean isOpen(URI node) throws IOException {
         return probe(node, "v1/cluster", false).status() == OK;
     }
@@ -158,7 +159,7 @@ public final class Coordinators {
         }
     }
 
-    /** What is asked of one node. */
+    /** A request to one node. */
     private interface Question<T> {
         T to(URI url) throws IOException, TimeoutException;
     }
@@ -208,7 +209,7 @@ public final class Coordinators {
         }
     }
 
-    /** What cannot be a result of this call is an error. */
+    /** Parses a response, and throws if it cannot be a result of this request. */
     private Answer meaning(URI url, String field, HttpResponse<byte[]> response) throws IOException {
         Answer answer = meaning(url, response.statusCode(), response.body());
         if (!answer.isProblem() && !answer.body().has(field)) {
@@ -217,7 +218,7 @@ public final class Coordinators {
         return answer;
     }
 
-    /** What says that another node may answer is an error. */
+    /** Parses a response, and throws an {@code IOException} if another node should be tried. */
     private Answer meaning(URI url, int status, byte[] body) throws IOException {
         if (status == UNAUTHENTICATED) {
             throw new ClientFailure(
@@ -240,7 +241,7 @@ public final class Coordinators {
         return answer;
     }
 
-    /** Why a node did not answer, in a few words. */
+    /** Describes briefly why a node did not respond. */
     public static String text(Exception e) {
         return switch (e) {
             case TimeoutException timeout -> "no answer within " + CALL_SECONDS + " s";

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/** A copy that may take as long as it wants while something comes; it ends when nothing has come for 30 s. */
+/** Copies a stream to a file. It has no overall timeout, but fails after 30 s without data. */
 final class Download {
 
     private static final int BUFFER_BYTES = 64 * 1024;
@@ -28,7 +28,7 @@ final class Download {
         this.to = to;
     }
 
-    /** Returns how many bytes there are. */
+    /** Runs the download and returns the number of bytes copied. */
     long run(LongConsumer progress) throws IOException {
         FutureTask<Long> copying = new FutureTask<>(this::copy);
         Thread.ofVirtual().name("download").start(copying);

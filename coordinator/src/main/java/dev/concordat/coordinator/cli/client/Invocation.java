@@ -6,10 +6,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * How the commands of this jar are typed here, so that what is proposed can be copied as it stands.
+ * Builds command lines for this jar as the user invoked it, so that suggested commands can be copied unchanged.
  *
- * @param jar as it was named to java
- * @param coordinators that were named; none if the default was meant
+ * @param jar the jar's path as passed to {@code java}
+ * @param coordinators the coordinators that the user named; empty for the default
  */
 public record Invocation(String jar, List<URI> coordinators) {
 
@@ -19,13 +19,13 @@ public record Invocation(String jar, List<URI> coordinators) {
         coordinators = List.copyOf(coordinators);
     }
 
-    /** Of this process. */
+    /** Returns the invocation of this process. */
     public static Invocation here(List<URI> coordinators) {
         String path = System.getProperty("java.class.path", "");
         return new Invocation(path.endsWith(".jar") && !path.contains(":") ? path : USUAL, coordinators);
     }
 
-    /** The whole line, for a shell. */
+    /** Returns the complete command line, quoted for a shell. */
     public String of(List<String> words) {
         Stream<String> start = Stream.of("java", "-jar", jar);
         Stream<String> end = coordinators.isEmpty()

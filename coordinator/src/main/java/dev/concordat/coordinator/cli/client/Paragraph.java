@@ -1,13 +1,16 @@
 package dev.concordat.coordinator.cli.client;
 
-/** Sentences in lines that a terminal shows whole. */
+/** Wraps text into lines that fit a terminal. */
 public final class Paragraph {
 
     private static final int WIDTH = 110;
 
     private Paragraph() {}
 
-    /** With each line moved in, and its end. What others wrote is made harmless. */
+    /**
+     * Returns the text as indented lines with a final line break. Control characters are escaped, because the text may
+     * be untrusted.
+     */
     public static String of(String text, String indent) {
         StringBuilder lines = new StringBuilder();
         int column = 0;

@@ -1,11 +1,11 @@
 package dev.concordat.coordinator.cli.client;
 
-/** Text of others on its way to a terminal: names of prepared transactions and errors can be anybody's. */
+/** Escapes untrusted text for a terminal, such as the names of prepared transactions and error messages. */
 public final class Printable {
 
     private Printable() {}
 
-    /** With control, format and line-breaking characters written as their codes. */
+    /** Returns the text with control, format and line-breaking characters written as their codes. */
     public static String of(String text) {
         StringBuilder safe = new StringBuilder(text.length());
         text.codePoints().forEach(character -> {

@@ -7,15 +7,15 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What one node answered, as it is.
+ * One node's raw response.
  *
- * @param ahead how far its clock is ahead of this machine's, to a second; null if it did not say
+ * @param ahead how far its clock is ahead of this machine's, to within a second; null if it sent no date
  */
 public record Probe(int status, String text, @Nullable Duration ahead) {
 
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** The body; a missing node if it is no JSON. */
+    /** Returns the parsed body, or a missing node if it is not JSON. */
     public JsonNode json() {
         try {
             return JSON.readTree(text);

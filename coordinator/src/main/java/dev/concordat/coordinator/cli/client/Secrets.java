@@ -11,10 +11,11 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What must not stand on a command line, where every user of the machine can read it; never printed.
+ * The commands' secrets. They are never printed, and never passed on the command line, where every user of the machine
+ * could read them.
  *
- * @param token shown to the coordinators, if they want one
- * @param password of the databases' role; without it the driver looks into the file of {@code PGPASSFILE}
+ * @param token sent to the coordinators, if they require one
+ * @param password the database role's password; without it the driver reads the file named by {@code PGPASSFILE}
  */
 public record Secrets(@Nullable String token, @Nullable String password) {
 
@@ -26,7 +27,7 @@ public record Secrets(@Nullable String token, @Nullable String password) {
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     /**
-     * The same with the token of a file, if one is named: its first line.
+     * Reads the secrets from the environment, but takes the token from the first line of the file if one is named.
      *
      * @throws ClientFailure if the file cannot be read, or holds no token
      */
@@ -55,9 +56,10 @@ public record Secrets(@Nullable String token, @Nullable String password) {
     }
 
     /**
-     * From the environment; empty ones are none. Whoever refuses a malformed secret may print it, so it is refused here.
+     * Reads the secrets from the environment; empty values count as absent. Malformed ones are rejected here, because a
+     * library that rejects them might print them.
      *
-     * @throws ClientFailure if one has characters that it cannot have, such as control characters; the value is not in it
+     * @throws ClientFailure if a secret has invalid characters, such as control characters; the message omits the value
      */
     public static Secrets of(Map<String, String> environment) {
         String token = given(TypedText.trim(environment.getOrDefault(TOKEN, "")));

@@ -11,13 +11,16 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Transactions as the coordinators tell them to a command. Throws what {@link Coordinators} throws. Thread-safe. */
+/**
+ * Reads transactions from the coordinators for the commands. It throws the exceptions of {@link Coordinators}.
+ * Thread-safe.
+ */
 public final class TransactionReader {
 
-    /** Most committing and most aborting transactions that {@link #decided} reads. */
+    /** The maximum number of committing transactions, and of aborting ones, that {@link #decided} reads. */
     static final int MAX_UNFINISHED = 10_000;
 
-    /** Most committed transactions that {@link #decided} reads. */
+    /** The maximum number of committed transactions that {@link #decided} reads. */
     static final int MAX_COMMITTED = 100_000;
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -30,9 +33,9 @@ public final class TransactionReader {
     }
 
     /**
-     * What was listed.
+     * The listed transactions.
      *
-     * @param cutShort whether there was more
+     * @param cutShort whether the list was truncated
      */
     public record Listing(List<TransactionView> views, boolean cutShort) {
 
@@ -43,7 +46,7 @@ public final class TransactionReader {
         }
     }
 
-    /** A transaction, or a problem: it was never seen, or is too old to be known. */
+    /** Returns a transaction, or a problem if it is unknown or forgotten. */
     public Answer transaction(TransactionId transaction) {
         Answer answer = coordinators.get("v1/transactions/" + transaction, "transaction");
         if (!answer.isProblem() && !view(answer.body()).transaction().equals(transaction.value())) {
@@ -53,11 +56,11 @@ public final class TransactionReader {
     }
 
     /**
-     * Transactions that are decided and not complete, however old, at most {@value #MAX_UNFINISHED} of each kind, then
-     * those that were committed, at most {@value #MAX_COMMITTED}; the newest of each first. So a transaction that was
-     * both is last seen committed.
+     * Lists the committing and the aborting transactions of any age, at most {@value #MAX_UNFINISHED} of each, and then
+     * at most {@value #MAX_COMMITTED} committed ones; each group newest first. A transaction that completes during the
+     * listing therefore appears last as committed.
      *
-     * @param since those that were committed are read back to here, by when they were created
+     * @param since the earliest creation time of the committed transactions to read
      */
     public Listing decided(Instant since) {
         List<TransactionView> found = new ArrayList<>();
@@ -66,7 +69,7 @@ public final class TransactionReader {
         return new Listing(found, !(owed && committed));
     }
 
-    /** Those of them that are not complete. */
+    /** Lists the transactions that are decided but not complete. */
     public Listing owed() {
         List<TransactionView> found = new ArrayList<>();
         boolean whole = owed(found);
@@ -79,7 +82,7 @@ public final class TransactionReader {
         return committing && aborting;
     }
 
-    /** Adds what is there, and tells whether that is all. */
+    /** Adds the matching transactions to {@code found}, and returns whether the list is complete. */
     private boolean list(String query, Instant since, int most, List<TransactionView> found) {
         String after = "";
         for (int page = 0; page < most / PAGE; page++) {
@@ -109,7 +112,7 @@ public final class TransactionReader {
         }
     }
 
-    /** Reads a transaction. Its names become parts of commands to be copied, so they are checked. */
+    /** Parses a transaction. Its identifiers are validated, because they become part of commands that users copy. */
     public static TransactionView view(JsonNode body) {
         String transaction = body.path("transaction").asString("");
         try {

@@ -1,6 +1,6 @@
 /**
- * How the commands of this jar reach a running cluster: by its API, as any client, with secrets from the environment.
- * Whatever is to be said to coordinators is said here, so that a certificate or another way to log in has one place.
+ * The client through which the jar's commands reach a running cluster. It uses the public API, with secrets from the
+ * environment. All requests to coordinators go through it, so that authentication is implemented in one place.
  */
 @NullMarked
 package dev.concordat.coordinator.cli.client;

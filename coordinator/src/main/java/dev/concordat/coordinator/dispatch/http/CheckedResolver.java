@@ -9,7 +9,10 @@ import org.apache.hc.client5.http.DnsResolver;
 import org.apache.hc.client5.http.SystemDefaultDnsResolver;
 import org.jspecify.annotations.Nullable;
 
-/** Resolves names and lets through only addresses that may be connected to; those checked are those used. */
+/**
+ * Resolves host names and returns only allowed addresses, so that the client connects to exactly those that were
+ * checked.
+ */
 final class CheckedResolver implements DnsResolver {
 
     private final AllowedUrls allowed;

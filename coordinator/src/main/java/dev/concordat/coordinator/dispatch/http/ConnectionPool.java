@@ -20,8 +20,8 @@ import org.apache.hc.core5.util.Timeout;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connections of one gateway and the thread that ends calls which go on for too long: the client's own timeout is
- * of one read, and an answer that trickles in would never meet it.
+ * Holds one gateway's connections and the thread that cancels overdue calls. The HTTP client's own timeout applies to
+ * each read, so a response that trickles in would never reach it.
  */
 final class ConnectionPool implements AutoCloseable {
 
@@ -61,7 +61,7 @@ final class ConnectionPool implements AutoCloseable {
         bounds.setRemoveOnCancelPolicy(true);
     }
 
-    /** Asked for each connection, so that certificates can change. */
+    /** Fetches the SSL context for each connection, so that certificates can be replaced. */
     private static TlsSocketStrategy tls(GatewaySettings settings) {
         @Nullable Supplier<SSLContext> source = settings.tls();
         return source == null

@@ -6,16 +6,17 @@ import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How participants are called.
+ * The settings for HTTP calls to participants.
  *
  * @param coordinator cluster id, sent with every call
- * @param token asked for each call, and sent as {@code Authorization: Bearer}, where participants want one
- * @param connectTimeout of one connection attempt
- * @param responseTimeout of one delivery; a voting round brings its own
- * @param maxResponseBytes larger answers are not read
- * @param maxConnections in all; once for deliveries, once for voting rounds, so that neither starves the other
- * @param maxConnectionsPerHost of one participant's address, once for each of the two
- * @param tls of each new connection to an https address; null for Java's own trust and no certificate
+ * @param token read for each call and sent as {@code Authorization: Bearer}, if participants require one
+ * @param connectTimeout timeout of one connection attempt
+ * @param responseTimeout timeout of one delivery; a voting round has its own
+ * @param maxResponseBytes larger responses are not read
+ * @param maxConnections total limit, applied separately to deliveries and voting rounds so that neither starves the
+ *     other
+ * @param maxConnectionsPerHost limit per participant address, also applied separately to each
+ * @param tls SSL context for each new HTTPS connection; null for the JVM's trust store and no client certificate
  */
 public record GatewaySettings(
         String coordinator,
@@ -45,7 +46,7 @@ public record GatewaySettings(
                 coordinator, token, Duration.ofSeconds(1), Duration.ofSeconds(5), 256 * 1024, 512, 64, null);
     }
 
-    /** The same with certificates. */
+    /** Returns a copy with the given SSL context. */
     public GatewaySettings withTls(@Nullable Supplier<SSLContext> other) {
         return new GatewaySettings(
                 coordinator,
@@ -58,7 +59,7 @@ public record GatewaySettings(
                 other);
     }
 
-    /** Without the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "GatewaySettings[coordinator=" + coordinator + "]";

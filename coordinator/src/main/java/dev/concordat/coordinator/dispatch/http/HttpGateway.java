@@ -41,7 +41,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The gateway over HTTP/1.1 with JSON (contract.md 3). */
+/** A gateway that calls participants over HTTP/1.1 with JSON (contract.md 3). */
 final class HttpGateway implements Gateway {
 
     private static final int OK = 200;
@@ -96,7 +96,10 @@ final class HttpGateway implements Gateway {
         }
     }
 
-    /** Whoever refuses a certificate may close the connection before its reason has arrived. */
+    /**
+     * Returns a hint for the error, because a peer that rejects a certificate may close the connection before its
+     * reason arrives.
+     */
     private static String cutOff(String base, IOException broken) {
         return broken instanceof SocketException && base.startsWith("https:")
                 ? "; if that is so each time, the participant refuses the certificate of this node"
@@ -147,7 +150,7 @@ final class HttpGateway implements Gateway {
         }
     }
 
-    /** Field by field: to have records made of them takes three times as long. */
+    /** Reads the results field by field, because binding them to records takes three times as long. */
     private static CallResult answered(JsonNode results) {
         List<BranchResult> read = new ArrayList<>(results.size());
         for (JsonNode result : results) {
@@ -169,7 +172,7 @@ final class HttpGateway implements Gateway {
 
     private record Said(@Nullable String title, @Nullable String detail) {}
 
-    /** What a problem says in words, for whoever reads why a branch is not delivered; empty if there are none. */
+    /** Returns a problem response's title and detail, to explain a failed delivery; empty if it has none. */
     private String said(@Nullable HttpEntity entity) throws IOException {
         if (entity == null || !String.valueOf(entity.getContentType()).startsWith("application/problem+json")) {
             return "";
@@ -185,7 +188,7 @@ final class HttpGateway implements Gateway {
         }
     }
 
-    /** Said by something in front of the participant, or by one that has no capacity: as good as not there. */
+    /** Whether the status comes from a proxy or a participant without capacity. Both count as unreachable. */
     private static boolean isGatewayError(int status) {
         return status >= 502 && status <= 504;
     }

@@ -9,7 +9,7 @@ import org.springframework.context.annotation.Configuration;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Two gateways with connections of their own: voting rounds that hang must not keep decisions back. */
+/** Creates two gateways with separate connection pools, so that hanging voting rounds cannot delay decisions. */
 @Configuration(proxyBeanMethods = false)
 class HttpGatewayConfiguration {
 
@@ -35,11 +35,11 @@ class HttpGatewayConfiguration {
         return new RecordedGateway(new HttpGateway(votingConnections, settings, allowed, json()));
     }
 
-    /** Of its own: what the REST face refuses in requests is not what is to be refused in participants' answers. */
+    /** Creates a separate mapper, because participants' responses are not parsed as strictly as REST requests. */
     static JsonMapper json() {
         return JsonMapper.builder()
                 .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-                // What is not there is absent: older and other participants know no instance.
+                // Omit null fields: older and third-party participants do not know the instance field.
                 .changeDefaultPropertyInclusion(always ->
                         JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
                 .build();

@@ -2,7 +2,10 @@ package dev.concordat.coordinator.dispatch.http;
 
 import java.io.IOException;
 
-/** An answer is larger than is read; thrown through the client so that it closes the connection. */
+/**
+ * Signals that a response exceeds the size limit. It is thrown through the HTTP client, which then closes the
+ * connection.
+ */
 final class OversizeException extends IOException {
 
     private static final long serialVersionUID = 1L;

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.dispatch.CallResult;
 import dev.concordat.coordinator.dispatch.Callback;
 import dev.concordat.coordinator.dispatch.Gateway;
 
-/** Lets the flight recorder see calls. */
+/** A gateway decorator that emits a Java Flight Recorder event for each call. */
 record RecordedGateway(Gateway gateway) implements Gateway {
 
     @Override

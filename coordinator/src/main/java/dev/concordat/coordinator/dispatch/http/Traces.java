@@ -6,8 +6,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a call that may carry transactions of many traces tells them: one trace goes into the header, where every library looks
- * for it. Where there are more, the header has one of them, and each branch its own.
+ * Propagates the trace contexts of a call's transactions. A single context goes into the header, where tracing
+ * libraries expect it. If there are several, the header has one of them and each branch carries its own.
  */
 final class Traces {
 
@@ -24,13 +24,13 @@ final class Traces {
         this.areMany = byTransaction.values().stream().distinct().limit(2).count() > 1;
     }
 
-    /** Null if no transaction is part of a trace. */
+    /** Returns the header value, or null if no transaction is traced. */
     @Nullable
     String header() {
         return header;
     }
 
-    /** What is said with the branch; null if the header says it. */
+    /** Returns the trace context to send with a branch, or null if the header already has it. */
     @Nullable
     String besideTheHeader(TransactionId transaction) {
         TraceParent own = areMany ? byTransaction.get(transaction) : null;

@@ -1,6 +1,6 @@
 /**
- * Calls to participants over HTTP; the only place that knows the HTTP client. Whom to call, and when, is decided
- * elsewhere.
+ * HTTP callbacks to participants, and the only code that uses the HTTP client. The parent package decides which
+ * participant to call and when.
  */
 @NullMarked
 package dev.concordat.coordinator.dispatch.http;

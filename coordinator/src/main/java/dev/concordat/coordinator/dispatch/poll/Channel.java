@@ -13,10 +13,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The open polls of one instance, and the orders that wait for a poll or for their results. It has no threads, clock or I/O; times
- * are monotonic milliseconds. Not thread-safe.
+ * Holds the open polls of one instance, and the orders that wait for a poll or for their results. It has no threads,
+ * clock or I/O; times are monotonic milliseconds. Not thread-safe.
  *
- * <p>Nothing here is durable, and nothing needs to be: an order that ends without results is repeated by the plan that made it.
+ * <p>Nothing here is durable, and nothing needs to be: an order that ends without results is repeated by the plan that
+ * created it.
  */
 final class Channel {
 
@@ -104,7 +105,8 @@ final class Channel {
         if (disconnectedAt == null) {
             disconnectedAt = now;
         }
-        // If the process died, the other connections are closed too; if not, it polls again and ends the suspicion.
+        // If the process died, its other connections are closed too. If not, it polls again, which clears
+        // disconnectedAt.
         releasePolls();
     }
 
@@ -173,7 +175,10 @@ final class Channel {
         return orders.isEmpty() && polls.isEmpty();
     }
 
-    /** Whether it is worth keeping although it is empty, so that further orders fail without waiting. */
+    /**
+     * Whether the instance is disconnected. Such a channel is kept even when empty, so that further orders fail
+     * immediately.
+     */
     boolean isDisconnected() {
         return disconnectedAt != null;
     }

@@ -24,10 +24,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The channels of all instances, which exist while this node leads. Methods block; thread-safe. */
+/** Holds the channels of all instances while this node is the leader. Methods block; thread-safe. */
 final class Channels implements AppliedListener {
 
-    /** Empty channels of disconnected instances that are remembered. */
+    /** The maximum number of empty channels kept for disconnected instances. */
     private static final int MAX_DISCONNECTED = 10_000;
 
     private static final long CHECK_MILLIS = 50;

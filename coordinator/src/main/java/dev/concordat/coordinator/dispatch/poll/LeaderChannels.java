@@ -15,7 +15,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Reaches the leader's channels from any node: directly on the leader, otherwise through the relay. Thread-safe. */
 final class LeaderChannels {
 
-    /** Added to the time that the leader may take, for the way there and back. */
+    /** Added to the leader's timeout to cover the round trip. */
     private static final Duration MARGIN = Duration.ofSeconds(1);
 
     private static final Logger LOGGER = LoggerFactory.getLogger(LeaderChannels.class);

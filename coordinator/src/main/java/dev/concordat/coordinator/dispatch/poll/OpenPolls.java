@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 
-/** The polls that are open at this node's HTTP port: limits their number, and ends them when the node stops. Thread-safe. */
+/**
+ * Tracks the polls that are open at this node's HTTP port, limits their number, and ends them when the node stops.
+ * Thread-safe.
+ */
 final class OpenPolls implements Polls {
 
     /** Half of Tomcat's connections, so that polls cannot lock out commits. */

@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextClosedEvent;
 
-/** Puts the channels in front of the HTTP gateways. */
+/** Wires the poll channels in front of the HTTP gateways. */
 @Configuration(proxyBeanMethods = false)
 class PollConfiguration {
 

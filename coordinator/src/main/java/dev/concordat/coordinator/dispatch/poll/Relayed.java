@@ -11,8 +11,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What nodes send to the leader about its channels, as JSON. Exactly one of {@code poll}, {@code order} and {@code address} alone
- * is meant: a poll, an order for the channel at {@code address}, or the notice that a connection of that channel closed.
+ * A JSON request to the leader about its channels. It is one of three kinds: a poll ({@code poll}), an order for the
+ * channel at {@code address} ({@code order}), or the notice that a connection of that channel closed (only {@code
+ * address}).
  *
  * @param returned id of the order that the closed connection did not receive
  */

@@ -31,12 +31,16 @@ final class RoutingGateway implements Gateway {
     private final String cluster;
     private final Duration longest;
 
-    /** Unique among nodes and restarts, so that late results cannot be taken for those of another order. */
+    /** Unique across nodes and restarts, so that late results cannot be mistaken for those of another order. */
     private final String idPrefix = Long.toHexString(new SecureRandom().nextLong()) + "-";
 
     private final AtomicLong sequence = new AtomicLong();
 
-    /** @param longest wait for the results of one order */
+    /**
+     * Creates the gateway.
+     *
+     * @param longest the maximum wait for the results of one order
+     */
     RoutingGateway(Gateway callbacks, LeaderChannels leader, StateView state, String cluster, Duration longest) {
         this.callbacks = callbacks;
         this.leader = leader;

@@ -7,11 +7,11 @@ import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.util.Optional;
 
-/** A branch as the databases name it; the fence has this key. */
+/** Identifies a branch in the databases. It is also the key of the fence table. */
 public record BranchName(TransactionId transaction, BranchId branch, ParticipantName participant) {
 
     /**
-     * Reads the three parts.
+     * Parses the three parts.
      *
      * @throws IllegalArgumentException if one of them is malformed
      */
@@ -19,7 +19,9 @@ public record BranchName(TransactionId transaction, BranchId branch, Participant
         return new BranchName(new TransactionId(transaction), new BranchId(branch), new ParticipantName(participant));
     }
 
-    /** What the coordinator says of it; empty if it knows no such branch of this participant. */
+    /**
+     * Returns the coordinator's view of this branch; empty if the transaction has no such branch of this participant.
+     */
     Optional<BranchView> in(TransactionView view) {
         return view.branches().stream()
                 .filter(other -> other.branch().equals(branch.value())

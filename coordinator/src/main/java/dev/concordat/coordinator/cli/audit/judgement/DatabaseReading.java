@@ -7,17 +7,17 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What was read of one database.
+ * The data read from one database.
  *
  * @param database its name
- * @param unreadable names of prepared transactions that begin like ours and are not
- * @param hasFence whether the fence was found
- * @param fence rows of our cluster
- * @param foreignRows rows of other clusters, which were left out
- * @param oldestRow when the oldest row of the fence was written, however old; null if it has none
- * @param participants with rows of our cluster in the fence, however old
- * @param cutShort whether there were more rows than are read
- * @param preparedCutShort whether more is prepared than is read
+ * @param unreadable names of prepared transactions that have Concordat's prefix but not its format
+ * @param hasFence whether the fence table was found
+ * @param fence the rows of the audited cluster
+ * @param foreignRows the number of rows of other clusters, which were skipped
+ * @param oldestRow when the oldest fence row of any age was written; null if there is none
+ * @param participants the participants with fence rows of the audited cluster, of any age
+ * @param cutShort whether there were more rows than were read
+ * @param preparedCutShort whether there were more prepared transactions than were read
  */
 public record DatabaseReading(
         String database,
@@ -39,7 +39,7 @@ public record DatabaseReading(
         participants = new TreeSet<>(participants);
     }
 
-    /** Whether what is not in it was not there. */
+    /** Whether the reading is complete, so that anything missing from it did not exist. */
     boolean isWhole() {
         return !cutShort && !preparedCutShort;
     }

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.cli.audit.judgement.Finding.Words;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Whether a database could be read as a whole. */
+/** Reports the reasons why a database could not be audited completely. */
 final class DatabaseRules {
 
     private static final int SHOWN = 20;

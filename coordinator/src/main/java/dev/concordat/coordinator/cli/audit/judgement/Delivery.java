@@ -4,12 +4,12 @@ import dev.concordat.coordinator.cli.audit.judgement.Finding.Words;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
 
-/** A decision on its way to a branch, in words: as in docs/operations.md, A transaction is in doubt. */
+/** Describes the delivery of a decision to a branch, in the terms of docs/operations.md, A transaction is in doubt. */
 final class Delivery {
 
     private Delivery() {}
 
-    /** How far it got; begins where a sentence can go on. */
+    /** Describes the delivery's progress, as a fragment to append to a sentence. */
     static String text(BranchView branch) {
         String attempts = " (state " + branch.state() + ", attempts: " + branch.attempts();
         String error = branch.lastError() == null ? "" : ", last error: " + branch.lastError();
@@ -17,7 +17,7 @@ final class Delivery {
         return attempts + error + next + ")";
     }
 
-    /** Whether the participant has said that it is done. Nobody says so of a refusal. */
+    /** Whether the participant has acknowledged the decision. A branch that voted to refuse never does. */
     static boolean isAcknowledged(TransactionView view, BranchView branch) {
         boolean isKnownToBe = branch.acknowledgedAt() != null
                 || (Boolean.TRUE.equals(view.summary()) && !"refused".equals(branch.vote()));
@@ -25,12 +25,12 @@ final class Delivery {
                 && (branch.state().equals("committed") || branch.state().equals("aborted"));
     }
 
-    /** When it said so; begins where a sentence can go on, and is empty if that is not kept any more. */
+    /** Returns the acknowledgement time as a fragment to append to a sentence; empty if it is no longer stored. */
     static String when(BranchView branch) {
         return branch.acknowledgedAt() == null ? "" : " at " + branch.acknowledgedAt();
     }
 
-    /** With what to do. */
+    /** Adds the next step to the text. */
     static Words words(String text, TransactionView view, BranchView branch) {
         if (branch.state().equals("hazard")) {
             return new Words(text, "See the participant's error and the next steps:")

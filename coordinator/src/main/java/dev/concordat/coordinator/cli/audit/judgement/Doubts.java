@@ -5,7 +5,7 @@ import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionView;
 import java.time.Duration;
 
-/** What a prepared branch waits for, by what the coordinators say of its transaction. */
+/** Determines what a prepared branch is waiting for, from the coordinators' status of its transaction. */
 final class Doubts {
 
     private static final String BY_ITSELF =

@@ -7,14 +7,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * All that is judged.
+ * The input that the audit rules evaluate.
  *
- * @param cluster whose transactions these are
- * @param at when the coordinators had been asked, by the auditor's clock; for ages only
- * @param databases what was read of them, before the coordinators were asked
- * @param words what the coordinators say, of every transaction that was seen
- * @param homes of the participants
- * @param listCutShort whether the coordinators have more transactions of the time than were listed
+ * @param cluster the audited cluster
+ * @param at when the coordinators had been queried, by the audit's clock; used only for ages
+ * @param databases the data read from the databases before the coordinators were queried
+ * @param words the coordinators' status of every transaction that was seen
+ * @param homes the databases of each participant
+ * @param listCutShort whether the coordinators have more transactions in the period than were listed
  * @param purge which fence rows may have been purged
  */
 public record Evidence(

@@ -6,22 +6,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Something that was found.
+ * One finding of the audit.
  *
- * @param subject what it is about
- * @param age how long it has stood; null where that says nothing
+ * @param subject what the finding concerns
+ * @param age how long the condition has existed; null if that is not meaningful
  */
 public record Finding(
         Severity severity, Subject subject, @Nullable Duration age, Words words) {
 
-    /** From here on what waits is a warning. */
+    /** The wait after which an in-doubt branch causes a warning. */
     public static final Duration LONG = Duration.ofSeconds(60);
 
     /**
-     * What a finding is about; two looks that find the same have equal ones.
+     * Identifies a finding, so that the same finding in two passes has an equal subject.
      *
-     * @param database null if it is about none or about several
-     * @param transaction null if it is about a database
+     * @param database null if it concerns none or several
+     * @param transaction null if it concerns a database
      */
     public record Subject(
             Rule rule,
@@ -34,7 +34,7 @@ public record Finding(
         return new Finding(severity, subject(rule, name, database), null, words);
     }
 
-    /** Of something that waits: young it is merely in doubt. */
+    /** Creates a finding for a waiting branch, which is only in doubt while it is recent. */
     static Finding waiting(Rule rule, BranchName name, @Nullable String database, Duration age, Words words) {
         Severity severity = age.compareTo(LONG) < 0 ? Severity.IN_DOUBT : Severity.WARNING;
         return new Finding(severity, subject(rule, name, database), age, words);
@@ -62,16 +62,16 @@ public record Finding(
     }
 
     /**
-     * What is said of it.
+     * The description of a finding.
      *
-     * @param text what was seen, in sentences
-     * @param next what to do about it, in sentences; empty if nothing
-     * @param command of this jar to type then; empty if it takes none
-     * @param cause the same for all findings that one thing brought about, such as the error of a participant; may be empty
+     * @param text sentences that describe the observation
+     * @param next sentences that describe the next step; empty if there is none
+     * @param command the command of this jar to run; empty if none is needed
+     * @param cause equal for all findings with a common cause, such as a participant's error; may be empty
      */
     public record Words(String text, String next, List<String> command, String cause) {
 
-        /** To be replaced by whoever copies a command; refused as it is. */
+        /** A placeholder that the user must replace in a copied command; it is rejected if unchanged. */
         public static final String REASON = "SAY WHAT YOU SAW";
 
         public Words {

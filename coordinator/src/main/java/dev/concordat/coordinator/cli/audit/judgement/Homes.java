@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Which databases belong to which participant: those in which anything of it was seen, however old. A database that lost
- * its newest rows is still its participant's home.
+ * Maps each participant to its databases: those that hold any trace of it, of any age. A database that lost its newest
+ * rows therefore still counts.
  */
 public final class Homes {
 
     private final SortedMap<String, SortedSet<String>> databases = new TreeMap<>();
 
-    /** By all that was read. */
+    /** Builds the mapping from the readings. */
     public static Homes of(Collection<DatabaseReading> readings) {
         Homes homes = new Homes();
         for (DatabaseReading reading : readings) {
@@ -29,7 +29,7 @@ public final class Homes {
         return homes;
     }
 
-    /** With those of another look. */
+    /** Merges this mapping with that of another pass. */
     public Homes and(Homes others) {
         Homes both = new Homes();
         for (Homes homes : List.of(this, others)) {
@@ -42,7 +42,7 @@ public final class Homes {
         databases.computeIfAbsent(participant, none -> new TreeSet<>()).add(database);
     }
 
-    /** Databases of a participant; empty if nothing of it was seen anywhere. */
+    /** Returns a participant's databases; empty if none has a trace of it. */
     public Set<String> of(String participant) {
         return Collections.unmodifiableSet(databases.getOrDefault(participant, Collections.emptySortedSet()));
     }

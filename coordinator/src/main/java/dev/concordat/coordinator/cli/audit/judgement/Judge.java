@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Evidence in, findings out. */
+/** Evaluates the audit's evidence and returns findings. */
 public final class Judge {
 
     private static final Comparator<Finding> WORST_FIRST =
@@ -25,7 +25,7 @@ public final class Judge {
 
     private Judge() {}
 
-    /** Findings of one look, the worst first. */
+    /** Returns the findings of one pass, worst first. */
     public static List<Finding> judge(Evidence evidence) {
         List<Finding> found = new ArrayList<>();
         Set<String> servers = new TreeSet<>();
@@ -84,7 +84,9 @@ public final class Judge {
                 .toList();
     }
 
-    /** A transaction of each participant of which no given database has anything; a decided one if there is one. */
+    /**
+     * Returns one transaction, preferably a decided one, for each participant that has no trace in any given database.
+     */
     private static SortedMap<String, TransactionId> homeless(Evidence evidence) {
         SortedMap<String, TransactionId> missing = new TreeMap<>();
         evidence.words().forEach((transaction, word) -> {
@@ -105,7 +107,7 @@ public final class Judge {
                 && known.view().decision() != null;
     }
 
-    /** Transactions to look at again, before their findings are believed. */
+    /** Returns the transactions to check again before their findings are reported. */
     public static SortedSet<TransactionId> suspects(Evidence evidence, List<Finding> findings) {
         SortedSet<TransactionId> suspects = about(findings);
         suspects.addAll(homeless(evidence).values());
@@ -120,9 +122,10 @@ public final class Judge {
     }
 
     /**
-     * What two looks agree about. Findings of the first about a transaction or a missing database stand only if the
-     * second has them too, and are reported as the second sees them; so does every violation of the second about a
-     * transaction of which the first had any, since it may turn into one of another rule. The others of the first stand.
+     * Returns the findings that two passes confirm. A first-pass finding about a transaction or a missing database is
+     * kept only if the second pass has it too, and is reported in its second-pass form. Every second-pass violation is
+     * also kept if its transaction had any violation in the first pass, because a violation can move to another rule.
+     * All other first-pass findings are kept.
      */
     public static List<Finding> standing(List<Finding> first, List<Finding> second) {
         Set<Finding.Subject> before =

@@ -4,21 +4,22 @@ import dev.concordat.protocol.TransactionId;
 import java.util.List;
 
 /**
- * A transaction with prepared branches whose decision was lost in a restore, and what the databases prove of it: a fence row
- * of work stands only where a prepared branch was committed, a tombstone where one was told to abort.
+ * A transaction with prepared branches whose decision was lost in a restore, with the databases' evidence of its
+ * outcome. A work row in the fence exists only if a prepared branch was committed, and a tombstone only if a branch
+ * received an abort.
  *
- * @param evidence rows of the transaction, in all databases
- * @param prepared branches that nobody but a person ends
+ * @param evidence the transaction's rows in all databases
+ * @param prepared the branches that must be completed manually
  * @param mayBePurged whether rows of the transaction may have been purged
  */
 public record Loss(
         TransactionId transaction, List<FenceRow> evidence, List<PreparedBranch> prepared, boolean mayBePurged) {
 
-    /** How it was decided. */
+    /** The outcome that the evidence shows. */
     public enum Outcome {
         /** A branch is committed. */
         COMMITTED,
-        /** None is, and one was told to abort. */
+        /** No branch is committed, and one received an abort. */
         ABORTED,
         /** No decision has taken effect anywhere. */
         OPEN,
@@ -31,7 +32,10 @@ public record Loss(
         prepared = List.copyOf(prepared);
     }
 
-    /** The oldest first. What was not given or not read to the end proves nothing, and is the reader's to know. */
+    /**
+     * Returns the losses, oldest first. The caller must consider that a database that was not given, or not read
+     * completely, proves nothing.
+     */
     public static List<Loss> of(Evidence evidence) {
         return TransactionFacts.of(evidence).stream()
                 .filter(facts ->
@@ -54,7 +58,7 @@ public record Loss(
         return evidence.isEmpty() ? Outcome.OPEN : Outcome.ABORTED;
     }
 
-    /** What ends a branch in its database, if it is to end so. */
+    /** Returns the SQL that commits or rolls back a branch in its database. */
     public static String statement(PreparedBranch branch, boolean commit) {
         return (commit ? "COMMIT" : "ROLLBACK") + " PREPARED '" + branch.gid() + "';";
     }

@@ -5,18 +5,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A prepared transaction that is a branch of ours.
+ * A prepared transaction that is a Concordat branch.
  *
- * @param database where it is
- * @param cluster id of the coordinators that decide about it
- * @param timeout after which its participant asks for an abort, if nothing is decided
- * @param age since it was prepared, by the database's clock
- * @param tables which it holds locks on, some of them
+ * @param database the database that contains it
+ * @param cluster id of the coordinators that decide it
+ * @param timeout the time after which its participant requests an abort if nothing is decided
+ * @param age the time since it was prepared, by the database's clock
+ * @param tables some of the tables that it holds locks on
  */
 public record PreparedBranch(
         String database, String cluster, BranchName name, Duration timeout, Duration age, List<String> tables) {
 
-    /** What the names of all our prepared transactions begin with. */
+    /** The prefix of the names of all Concordat prepared transactions. */
     public static final String SCHEME = "concordat:";
 
     private static final int PARTS = 6;
@@ -29,18 +29,21 @@ public record PreparedBranch(
         tables = List.copyOf(tables);
     }
 
-    /** Its name in the database, which needs no quoting inside of quotes. */
+    /** Returns its name in the database, which needs no escaping in a string literal. */
     public String gid() {
         return SCHEME + cluster + ":" + name.transaction() + ":" + name.branch() + ":" + name.participant() + ":"
                 + timeout.toMillis();
     }
 
-    /** Whether it has the form of {@code concordat.cluster-id}; anybody can prepare a transaction of any name. */
+    /**
+     * Whether the text has the format of {@code concordat.cluster-id}. Any database user can prepare a transaction
+     * under any name.
+     */
     public static boolean isClusterId(String text) {
         return text.matches("[A-Za-z0-9][A-Za-z0-9_-]{0,62}");
     }
 
-    /** Reads the name of a prepared transaction, as the starter writes it; empty if it is not quite one of ours. */
+    /** Parses the name of a prepared transaction; empty unless it has exactly the format that the starter writes. */
     public static Optional<PreparedBranch> parse(String database, String gid, Duration age, List<String> tables) {
         String[] parts = gid.split(":", -1);
         if (parts.length != PARTS || !gid.startsWith(SCHEME)) {

@@ -6,9 +6,9 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which fence rows the participants may have purged. They purge only rows past their retention whose transaction the
- * coordinators have forgotten. So a transaction that the coordinators know has all its rows, unless a restore brought
- * it back.
+ * Determines which fence rows the participants may have purged. They purge only rows past their retention whose
+ * transaction the coordinators have forgotten. So a transaction that the coordinators know has all its rows, unless a
+ * restore brought it back.
  *
  * @param before transactions created earlier are past the retention; null if purging is switched off
  * @param restoredUntil transactions created up to then may come from a backup; null if there was no restore

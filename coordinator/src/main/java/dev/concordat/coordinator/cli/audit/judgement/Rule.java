@@ -2,7 +2,7 @@ package dev.concordat.coordinator.cli.audit.judgement;
 
 import java.util.Locale;
 
-/** What a finding is about. Names are stable: programs read them. */
+/** The audit rule behind a finding. The names are stable, because programs read them. */
 public enum Rule {
     /** One branch is committed and another one of the same transaction is aborted (S1). */
     HALF_COMMITTED,
@@ -18,15 +18,15 @@ public enum Rule {
     ABORTED_AGAINST_COMMIT,
     /** A branch has acknowledged its commit, and there is no row that proves it (S6). */
     ACKNOWLEDGED_WITHOUT_ROW,
-    /** A branch voted to be prepared and is decided to commit, and is neither prepared nor committed. */
+    /** A branch voted prepared and the decision is to commit it, but it is neither prepared nor committed. */
     PREPARED_BRANCH_LOST,
-    /** A branch is prepared, and its fence row says that it has ended. */
+    /** A branch is prepared, but its fence row shows that it has ended. */
     PREPARED_AND_ENDED,
     /** A branch is prepared, and has acknowledged the decision. */
     PREPARED_AFTER_ACKNOWLEDGEMENT,
-    /** A participant cannot prove what became of a branch (S6, S7). */
+    /** A participant cannot prove a branch's outcome, which XA calls a heuristic outcome (S6, S7). */
     HAZARD,
-    /** A contradiction of a branch that an operator has resolved. */
+    /** A contradiction in a branch that an operator has resolved. */
     RESOLVED_CONTRADICTION,
 
     /** Prepared, and not decided. */
@@ -44,31 +44,31 @@ public enum Rule {
     /** Prepared by another cluster. */
     FOREIGN_CLUSTER,
 
-    /** Commits that were answered can be lost. */
+    /** Acknowledged commits can be lost. */
     FSYNC_OFF,
     /** A crash can damage pages. */
     FULL_PAGE_WRITES_OFF,
     /** Tombstones can be lost. */
     SYNCHRONOUS_COMMIT_OFF,
-    /** Nothing can be prepared. */
+    /** The server allows no prepared transactions. */
     NO_SLOTS,
-    /** Slots for prepared transactions run short. */
+    /** Few slots for prepared transactions are left. */
     SLOTS_SHORT,
-    /** An old prepared transaction keeps the database from cleaning up. */
+    /** An old prepared transaction holds back vacuuming. */
     XID_HORIZON,
-    /** The fence cannot be found. */
+    /** The fence table cannot be found. */
     NO_FENCE,
-    /** A prepared transaction has nearly one of our names. */
+    /** A prepared transaction's name has Concordat's prefix but not its format. */
     UNREADABLE_NAME,
 
-    /** Rows of another cluster were left out. */
+    /** Rows of another cluster were skipped. */
     FOREIGN_ROWS,
-    /** There was more than is read. */
+    /** There was more data than one audit reads. */
     CUT_SHORT,
-    /** No given database belongs to a participant. */
+    /** None of the given databases belongs to one of the participants. */
     DATABASE_NOT_GIVEN;
 
-    /** As it is written in reports. */
+    /** Returns the name used in reports. */
     public String wireName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -3,17 +3,17 @@ package dev.concordat.coordinator.cli.audit.judgement;
 import java.time.Instant;
 
 /**
- * What holds for a whole database server.
+ * The settings and state of a whole database server.
  *
- * @param address and port inside its machine or container, where others may have the same
- * @param started when it was started, which tells those apart
- * @param fsync as set
- * @param fullPageWrites as set
- * @param synchronousCommit as set for the role that asks
- * @param slots for prepared transactions
- * @param used of them, by whomever
+ * @param address its address and port inside its machine or container, which other servers may share
+ * @param started its start time, which distinguishes servers with the same address
+ * @param fsync the value of {@code fsync}
+ * @param fullPageWrites the value of {@code full_page_writes}
+ * @param synchronousCommit the value of {@code synchronous_commit} for the audit's role
+ * @param slots the value of {@code max_prepared_transactions}
+ * @param used the slots in use by any application
  * @param oldestXidAge age of the oldest prepared transaction, in transactions; 0 if there is none
- * @param freezeMaxAge at which the server forces its tables to be cleaned up, in transactions
+ * @param freezeMaxAge the age, in transactions, at which the server forces a vacuum
  */
 public record ServerReading(
         String address,
@@ -26,7 +26,7 @@ public record ServerReading(
         long oldestXidAge,
         long freezeMaxAge) {
 
-    /** Databases of one server have the same. */
+    /** Returns a key that is equal for the databases of one server. */
     String server() {
         return address + " since " + started;
     }

@@ -5,10 +5,10 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Whether a database server keeps what it says, and can go on preparing. {@code fsync} and {@code full_page_writes} off are
- * violations: what was acknowledged is lost, or tables are damaged, when power fails. {@code synchronous_commit} off is
- * a warning: PREPARE TRANSACTION and COMMIT PREPARED are flushed whatever it says; plain commits, tombstones among
- * them, are not.
+ * Checks that a database server is durable and can keep preparing transactions. Turning off {@code fsync} or {@code
+ * full_page_writes} is a violation, because a power failure then loses acknowledged writes or damages tables. Turning
+ * off {@code synchronous_commit} is a warning: PREPARE TRANSACTION and COMMIT PREPARED are flushed regardless, but
+ * plain commits, including tombstones, are not.
  */
 final class ServerRules {
 
@@ -16,7 +16,7 @@ final class ServerRules {
 
     private ServerRules() {}
 
-    /** Findings of the server of {@code database}. */
+    /** Returns the findings for the server of {@code database}. */
     static List<Finding> judge(String database, ServerReading server) {
         List<Finding> found = new ArrayList<>();
         if (!server.fsync()) {

@@ -2,18 +2,18 @@ package dev.concordat.coordinator.cli.audit.judgement;
 
 import java.util.Locale;
 
-/** How bad a finding is, from harmless to worst. */
+/** The severity of a finding, from harmless to worst. */
 public enum Severity {
-    /** Worth knowing, such as what could not be looked at. */
+    /** Informational, such as something that could not be checked. */
     NOTE,
-    /** Waits for a decision or its delivery, and not for long yet: what every busy system shows. */
+    /** A branch has been waiting briefly for a decision or its delivery, which is normal in a busy system. */
     IN_DOUBT,
-    /** A person should look: in doubt for long, or the database is not what it must be. */
+    /** Needs attention: a branch has been in doubt for a long time, or a database does not meet the requirements. */
     WARNING,
-    /** A promise is broken, or evidence contradicts other evidence. */
+    /** A guarantee is violated, or the evidence is contradictory. */
     VIOLATION;
 
-    /** As it is written in reports. */
+    /** Returns the name used in reports. */
     public String wireName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

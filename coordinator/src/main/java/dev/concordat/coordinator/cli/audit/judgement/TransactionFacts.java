@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** What all databases and the coordinators say of one transaction. */
+/** The evidence about one transaction from all databases and the coordinators. */
 record TransactionFacts(TransactionId transaction, List<FenceRow> fence, List<PreparedBranch> prepared, Word word) {
 
     TransactionFacts {
@@ -14,7 +14,7 @@ record TransactionFacts(TransactionId transaction, List<FenceRow> fence, List<Pr
         prepared = List.copyOf(prepared);
     }
 
-    /** One for each transaction that the coordinators were asked about. */
+    /** Returns the facts of each transaction that the coordinators were queried for. */
     static List<TransactionFacts> of(Evidence evidence) {
         SortedMap<TransactionId, List<FenceRow>> fence = new TreeMap<>();
         SortedMap<TransactionId, List<PreparedBranch>> prepared = new TreeMap<>();

@@ -11,9 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One transaction: what all databases say of it against what the coordinators say, and against each other. A tombstone
- * beside work is no contradiction where the decision to commit does not name its branch: its initiator left it out. So
- * without a decision to look at, half a transaction is a warning, not a violation.
+ * Checks one transaction's rows in all databases against the coordinators' status and against each other. A tombstone
+ * next to a work row is no contradiction if the commit decision omits its branch, because the initiator left it out. So
+ * if the decision is unavailable, a half-committed transaction is a warning and not a violation.
  */
 final class TransactionRules {
 
@@ -30,7 +30,7 @@ final class TransactionRules {
         this.evidence = evidence;
     }
 
-    /** Findings of one transaction, the worst not necessarily first. */
+    /** Returns the findings of one transaction, not sorted by severity. */
     static List<Finding> judge(TransactionFacts facts, Evidence evidence) {
         TransactionRules rules = new TransactionRules(facts, evidence);
         facts.fence().forEach(rules::judgeRow);
@@ -185,7 +185,7 @@ final class TransactionRules {
         }
     }
 
-    /** Those that are seen to be prepared have their finding already. */
+    /** Checks an undelivered decision. A branch that is seen as prepared already has a finding. */
     private void judgeUndelivered(TransactionView view, BranchView branch, BranchName name) {
         Instant decidedAt = view.decidedAt();
         if (decidedAt == null || facts.isPrepared(name)) {
@@ -212,7 +212,9 @@ final class TransactionRules {
                         branch)));
     }
 
-    /** Whether the participant, once it is asked, can only report a hazard; it may be down, and never say so. */
+    /**
+     * Whether the participant can only report a hazard once it receives the commit. It may be down and never report it.
+     */
     private boolean isLost(TransactionView view, BranchView branch, BranchName name) {
         List<DatabaseReading> homes = homes(branch);
         return "commit".equals(view.decision())
@@ -245,8 +247,9 @@ final class TransactionRules {
     }
 
     /**
-     * Says nothing where nothing can be known: the participant's database was not given or not read to the end, or its
-     * fence begins later than the transaction, so that the row may have been deleted for its age.
+     * Checks that an acknowledged commit has its fence row. It reports nothing if that cannot be known: the
+     * participant's database was not given or not read completely, or its fence begins after the transaction, so that
+     * the row may have been purged.
      */
     private void judgeAcknowledged(TransactionView view, BranchView branch, BranchName name) {
         if (hasRow(name) || facts.isPrepared(name) || mayBePurged() || !rowMustBeThere(view, branch)) {

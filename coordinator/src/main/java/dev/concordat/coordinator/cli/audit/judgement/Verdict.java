@@ -2,13 +2,13 @@ package dev.concordat.coordinator.cli.audit.judgement;
 
 import java.util.List;
 
-/** How the audit ends. */
+/** The overall result of the audit. */
 public enum Verdict {
-    /** Nothing is wrong; what is in doubt is young. */
+    /** Nothing is wrong, and any in-doubt branches are recent. */
     CLEAN(0),
-    /** Somebody should look. */
+    /** Something needs attention. */
     WARNINGS(4),
-    /** A promise is broken. */
+    /** A guarantee is violated. */
     VIOLATIONS(3);
 
     private final int exitCode;
@@ -17,17 +17,17 @@ public enum Verdict {
         this.exitCode = exitCode;
     }
 
-    /** Of the process. */
+    /** Returns the process exit code. */
     public int exitCode() {
         return exitCode;
     }
 
-    /** By the worst finding. */
+    /** Returns the verdict for the worst finding. */
     public static Verdict of(List<Finding> findings) {
         return worst(findings.stream().map(Finding::severity).toList());
     }
 
-    /** By the worst severity. */
+    /** Returns the verdict for the worst severity. */
     public static Verdict worst(List<Severity> severities) {
         return severities.stream()
                 .map(severity -> switch (severity) {

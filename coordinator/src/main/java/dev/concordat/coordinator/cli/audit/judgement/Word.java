@@ -3,10 +3,10 @@ package dev.concordat.coordinator.cli.audit.judgement;
 import dev.concordat.protocol.TransactionView;
 import java.time.Instant;
 
-/** What the coordinators say of a transaction. */
+/** The status that the coordinators report for a transaction. */
 public sealed interface Word {
 
-    /** They know it. */
+    /** The coordinators know the transaction. */
     record Known(TransactionView view) implements Word {}
 
     /** It was never seen (404). */
@@ -16,9 +16,9 @@ public sealed interface Word {
     record Forgotten() implements Word {}
 
     /**
-     * Its decision may have been lost in a restore, which says neither commit nor abort (410).
+     * Its decision may have been lost in a restore, which implies neither commit nor abort (410).
      *
-     * @param until of what was created up to then nothing is presumed
+     * @param until no outcome is presumed for transactions created up to this time
      */
     record Lost(Instant until) implements Word {}
 }

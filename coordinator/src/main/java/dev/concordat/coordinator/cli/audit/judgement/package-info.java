@@ -1,6 +1,6 @@
 /**
- * The pure part of the audit: rows of the databases and answers of the coordinators go in, findings come out. No
- * clock, no I/O.
+ * The pure part of the audit, which turns database rows and coordinator responses into findings. It uses no clock or
+ * I/O.
  */
 @NullMarked
 package dev.concordat.coordinator.cli.audit.judgement;
