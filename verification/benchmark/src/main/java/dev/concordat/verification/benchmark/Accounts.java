@@ -7,10 +7,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** The work of one branch, the same for all: one row is changed. */
+/** The account table and the work of one branch, which is the same for every subject: updating one row. */
 final class Accounts {
 
-    /** Enough of them that hardly two callers meet. */
+    /** Large enough that two callers rarely update the same account. */
     static final int COUNT = 10_000;
 
     static final String BOOK = "update account set balance = balance + ? where id = ?";
@@ -42,7 +42,7 @@ final class Accounts {
         }
     }
 
-    /** What is on all accounts together. */
+    /** Returns the sum of all balances. */
     static long sum(Database database) {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement();

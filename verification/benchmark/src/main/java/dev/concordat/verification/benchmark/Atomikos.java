@@ -7,7 +7,7 @@ import jakarta.transaction.SystemException;
 import java.nio.file.Path;
 import java.util.Properties;
 
-/** Atomikos TransactionsEssentials with its own pool and its log on the disk, as it comes. */
+/** The benchmark subject for Atomikos TransactionsEssentials, with its own pool and its default on-disk log. */
 final class Atomikos implements Subject {
 
     private final UserTransactionManager manager = new UserTransactionManager();
@@ -18,7 +18,7 @@ final class Atomikos implements Subject {
     Atomikos(Database first, Database second, Path directory) {
         System.setProperty("com.atomikos.icatch.log_base_dir", directory.toString());
         System.setProperty("com.atomikos.icatch.tm_unique_name", "benchmark");
-        // Its fifty would refuse some of sixty-four callers.
+        // The default of 50 would reject some of 64 callers.
         System.setProperty("com.atomikos.icatch.max_actives", "1000");
         try {
             manager.init();

@@ -10,7 +10,10 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A service as anybody would write it: inside a global transaction it takes part, outside of one it just commits. */
+/**
+ * An ordinary Spring service for the benchmark. It participates in a global transaction if there is one, and otherwise
+ * commits locally.
+ */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @Import(Bank.Booking.class)
@@ -20,7 +23,7 @@ public class Bank {
         SpringApplication.run(Bank.class, arguments);
     }
 
-    /** Its only call. */
+    /** The service's only endpoint. */
     @RestController
     static class Booking {
 

@@ -14,7 +14,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The floor: what two-phase commit does at least, written down by hand and without recovery. */
+/** The baseline subject: the minimum work of two-phase commit, written directly on JDBC and without recovery. */
 final class BareTwoPhase implements Subject {
 
     private final HikariDataSource first;

@@ -16,7 +16,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestClient;
 
-/** Calls both banks, in a global transaction or without one: the same services, the same client. */
+/**
+ * A subject that calls both banks over HTTP, with or without a global transaction, using the same services and client.
+ */
 final class Calls implements Subject {
 
     private static final int MOST_CALLERS = 64;
@@ -29,9 +31,9 @@ final class Calls implements Subject {
     private final RestClient rest;
 
     /**
-     * Both are shared with others, and closed by who made them.
+     * Starts the caller. The services and coordinators are shared, and their creator closes them.
      *
-     * @param properties of the caller, as {@code name=value}
+     * @param properties the caller's properties, as {@code name=value}
      */
     Calls(Services services, Coordinators coordinators, boolean atomic, String... properties) {
         this.services = services;
@@ -48,12 +50,12 @@ final class Calls implements Subject {
         this.rest = context.getBean(RestClient.Builder.class).build();
     }
 
-    /** Begins transactions, and has no database. */
+    /** The initiating application, which has no database. */
     @SpringBootConfiguration
     @EnableAutoConfiguration(exclude = DataSourceAutoConfiguration.class)
     static class Caller {
 
-        /** Usually it has five connections for each service, and most callers would wait for one. */
+        /** Enlarges the HTTP pool. With the default of five connections per service, most callers would wait. */
         @Bean
         HttpComponentsClientHttpRequestFactoryBuilder connections() {
             return ClientHttpRequestFactoryBuilder.httpComponents()

@@ -17,7 +17,7 @@ import org.jfree.chart.renderer.category.StandardBarPainter;
 import org.jfree.data.category.DefaultCategoryDataset;
 import org.jfree.svg.SVGGraphics2D;
 
-/** Bars of what each subject reaches, beside the first one of its table. */
+/** Draws a bar chart of each subject's throughput, relative to the first subject of its table. */
 final class Chart {
 
     private static final int WIDTH = 760;
@@ -28,7 +28,11 @@ final class Chart {
 
     private Chart() {}
 
-    /** @param tables of one comparison, by the number of callers */
+    /**
+     * Writes the chart as SVG.
+     *
+     * @param tables the tables of one comparison, one per number of callers
+     */
     static void write(Path file, List<Table> tables) throws IOException {
         DefaultCategoryDataset bars = new DefaultCategoryDataset();
         for (Table table : tables) {

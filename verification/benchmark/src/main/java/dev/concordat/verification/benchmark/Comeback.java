@@ -16,8 +16,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * A bank that is killed while money moves, as in the demo: it starts while the rest of the transfers waits for it. Then once more, when
- * nothing else is going on.
+ * Measures the restart time of a bank that is killed under load, as in the demo, while the remaining transfers wait for
+ * it. It then measures a second restart on an idle system.
  */
 public final class Comeback {
 
@@ -30,7 +30,7 @@ public final class Comeback {
 
     private Comeback() {}
 
-    /** Prints how long it is away, and who has the processors meanwhile. */
+    /** Prints the bank's downtime and the CPU time of each process during it. */
     public static void main(String[] arguments) throws InterruptedException {
         Settings settings = Settings.ofSystem();
         StackPlan plan =
@@ -52,7 +52,7 @@ public final class Comeback {
         }
     }
 
-    /** Returns how long it is away. */
+    /** Kills and restarts the bank, and returns its downtime. */
     private static Duration killBank(Stack stack, String when) {
         JavaProcess bank = stack.bankB();
         Map<String, Duration> before = timesOfOthers(stack);

@@ -10,7 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Subjects in turn, again and again. */
+/** Measures several subjects in alternating slices, over several rounds. */
 final class Comparison {
 
     private final Figures figures;
@@ -25,7 +25,10 @@ final class Comparison {
         this.rounds = rounds;
     }
 
-    /** The first subject comes last, so that two of its slices agree just before all are compared with it. */
+    /**
+     * Warms up all subjects. The first one is the baseline and goes last, so that its throughput is stable just before
+     * the comparison.
+     */
     void warmUp(Map<String, Subject> subjects, int callers, Duration longest) throws InterruptedException {
         WarmUp warmUp = new WarmUp(longest, figures);
         for (Map.Entry<String, Subject> subject :
@@ -37,7 +40,7 @@ final class Comparison {
         }
     }
 
-    /** Slices of each subject, after one that does not count. */
+    /** Returns the measured slices of each subject, after one discarded slice. */
     Map<String, List<Slice>> run(Map<String, Subject> subjects, int callers) throws InterruptedException {
         for (Subject subject : subjects.values()) {
             Slice.of(subject, callers, slice, meter);
@@ -52,7 +55,10 @@ final class Comparison {
         return slices;
     }
 
-    /** Where the processor time of its JVMs goes, as a table in Markdown; over as long as all of its slices take. */
+    /**
+     * Returns a CPU profile of the subject's JVMs as a Markdown table. It runs as long as all the subject's slices
+     * together.
+     */
     String profile(String title, Subject subject, int callers) throws IOException, InterruptedException {
         Duration length = slice.multipliedBy(rounds);
         return Profile.of(

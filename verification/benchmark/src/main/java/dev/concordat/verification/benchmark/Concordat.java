@@ -16,7 +16,10 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Initiator and both databases in one process, like the transaction managers beside it; the coordinators are others. */
+/**
+ * The benchmark subject for Concordat with the initiator and both data sources in one process, like the transaction
+ * managers that it is compared with. The coordinators are separate processes.
+ */
 final class Concordat implements Subject {
 
     private final Coordinators coordinators;
@@ -25,7 +28,7 @@ final class Concordat implements Subject {
     private final Local first;
     private final Local second;
 
-    /** @param coordinators are shared with others, and closed by who made them */
+    /** Starts the application. The coordinators are shared, and their creator closes them. */
     Concordat(Database first, Database second, Coordinators coordinators) {
         this.coordinators = coordinators;
         this.context = new SpringApplicationBuilder(Application.class)

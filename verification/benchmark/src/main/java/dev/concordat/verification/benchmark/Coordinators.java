@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** A cluster of the packaged coordinator, each node a process with the settings that it comes with. */
+/** A cluster of packaged coordinators with default settings, one process per node. */
 final class Coordinators implements AutoCloseable {
 
-    /** With which those of its processes begin. */
+    /** The name prefix of the cluster's processes. */
     static final String NAME = "coordinator";
 
     private final ProcessLeash leash;

@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/** {@code mvn -q -T 1 -Pbenchmark -pl verification/benchmark -am verify}: tables and charts in {@code target/cost}. */
+/**
+ * Runs the comparison benchmarks and writes tables and charts to {@code target/cost}. Start it with {@code mvn -q -T 1
+ * -Pbenchmark -pl verification/benchmark -am verify}.
+ */
 public final class Cost {
 
     private static final int MOST_CONNECTIONS = 600;
@@ -41,7 +44,7 @@ public final class Cost {
         this.second = Accounts.fill(postgres.createDatabase());
     }
 
-    /** Ends with an exception if money was lost or made. */
+    /** Runs the benchmarks, and throws an exception if money was lost or created. */
     public static void main(String[] arguments) throws Exception {
         Settings settings = Settings.ofSystem();
         Files.createDirectories(settings.target());
@@ -50,7 +53,7 @@ public final class Cost {
         }
     }
 
-    /** With the same coordinators, which take longest of all to get warm. */
+    /** Runs both comparisons with the same coordinators, which take the longest to warm up. */
     private void compareAll() throws Exception {
         try (Coordinators one = coordinators(1);
                 Coordinators three = coordinators(3)) {
@@ -59,7 +62,10 @@ public final class Cost {
         }
     }
 
-    /** Each subject keeps its connections while others have their turn, and nobody waits for a slot. */
+    /**
+     * Starts PostgreSQL with raised limits, because each subject keeps its connections while the others run, and no
+     * transaction should wait for a prepared-transaction slot.
+     */
     private static LocalPostgres roomy() throws SQLException {
         LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);
         try (Connection connection = postgres.admin().connect();
@@ -104,7 +110,11 @@ public final class Cost {
         return new Coordinators(count, settings.repository(), settings.target());
     }
 
-    /** @param profiled those that a goal compares */
+    /**
+     * Runs one comparison and writes its tables and chart.
+     *
+     * @param profiled the subjects to profile, which are those that a goal compares
+     */
     private void compare(String title, String file, Map<String, Supplier<Subject>> makers, List<String> profiled)
             throws Exception {
         if (makers.keySet().stream().noneMatch(settings::wants)) {
@@ -119,7 +129,7 @@ public final class Cost {
         try {
             Comparison comparison = new Comparison(new Meter(postgres), settings.slice(), settings.rounds(), figures);
             List<Table> tables = new ArrayList<>();
-            // Most callers first: one alone calls too seldom for all of its code to be compiled in time.
+            // Most callers first: a single caller makes too few calls for all its code to be compiled in time.
             List<Integer> descending = settings.callers().reversed();
             for (int callers : descending) {
                 comparison.warmUp(subjects, callers, settings.longestWarmUp(callers));
@@ -146,7 +156,7 @@ public final class Cost {
         }
     }
 
-    /** With the most callers, and with the fewest. */
+    /** Profiles the subject with the most and with the fewest callers. */
     private String profiles(String title, Subject subject, Comparison comparison) throws Exception {
         StringBuilder text = new StringBuilder();
         List<Integer> all = settings.callers();
@@ -158,7 +168,7 @@ public final class Cost {
         return text.toString();
     }
 
-    /** What was taken from one side is on the other, once all decisions are told. */
+    /** Waits until all balances sum to zero, which holds once all decisions are delivered. */
     private void awaitBalance() throws InterruptedException {
         long end = System.nanoTime() + LONGEST_DELIVERY.toNanos();
         while (Accounts.sum(first) + Accounts.sum(second) != 0) {

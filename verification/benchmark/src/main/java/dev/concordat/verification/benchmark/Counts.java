@@ -16,15 +16,15 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** What a transfer sends and forces to a disk, counted: unlike times it does not depend on the machine. */
+/** Counts the messages and disk flushes per transfer. Unlike timings, these do not depend on the machine. */
 final class Counts {
 
     private static final int TRANSFERS = 100;
 
-    /** Decisions are delivered within it, and whatever the last transfer left behind. */
+    /** Long enough for decisions to be delivered and for other work of the last transfer to finish. */
     private static final long REST_MILLIS = 1_000;
 
-    /** A connection that rests tells the server only after ten seconds what it has forced to the disk. */
+    /** An idle connection reports its flushes to the server's statistics only after ten seconds. */
     private static final long LONG_REST_MILLIS = 10_500;
 
     private static final Pattern STATEMENT = Pattern.compile("LOG: {2}(statement|execute [^:]*): ");
@@ -37,7 +37,7 @@ final class Counts {
         this.postgres = postgres;
     }
 
-    /** A table in Markdown, from one caller who transfers without a pause. */
+    /** Returns a Markdown table, measured with one caller that sends transfers back to back. */
     String markdown(String title, Map<String, Subject> subjects) throws Exception {
         StringBuilder text = new StringBuilder("### " + title + ", counted for one transfer of one caller\n\n"
                 + "| | statements | flushes of PostgreSQL | requests to coordinators | entries of their log"
@@ -59,7 +59,7 @@ final class Counts {
         return text.append('\n').toString();
     }
 
-    /** In the order of the table. */
+    /** Returns the counts in the table's column order. */
     private List<Double> countOf(Subject subject) throws Exception {
         List<ProcessHandle> nodes = subject.coordinators().isEmpty()
                 ? List.of()
@@ -99,7 +99,7 @@ final class Counts {
         Thread.sleep(REST_MILLIS);
     }
 
-    /** Our own questions left out. */
+    /** Counts the requests to the coordinators, excluding the benchmark's own actuator requests. */
     private double requests(Subject subject) throws IOException, InterruptedException {
         double requests = 0;
         for (URI coordinator : subject.coordinators()) {

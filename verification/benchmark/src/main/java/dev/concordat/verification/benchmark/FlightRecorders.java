@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import jdk.jfr.consumer.RecordedEvent;
 
-/** Those of the coordinators, on while something is counted. */
+/** The coordinators' JFR recordings, which run while events are counted. */
 final class FlightRecorders {
 
     private static final List<String> EVENTS = List.of(
@@ -31,7 +31,7 @@ final class FlightRecorders {
         return new FlightRecorders(recordings);
     }
 
-    /** How often something happened. */
+    /** The recorded events, counted by kind. */
     record Seen(List<RecordedEvent> events) {
 
         int entries() {
@@ -46,7 +46,7 @@ final class FlightRecorders {
             return count("dev.concordat.Callback", event -> true);
         }
 
-        /** Not those that only tell who leads and what is committed. */
+        /** Counts messages with log entries, excluding those that carry only the leader and the commit index. */
         int messages() {
             return count("dev.concordat.Message", event -> event.getInt("entries") > 0);
         }
@@ -59,7 +59,7 @@ final class FlightRecorders {
         }
     }
 
-    /** Ends the recording. */
+    /** Stops the recordings. */
     Seen stop() throws IOException, InterruptedException {
         List<RecordedEvent> events = new ArrayList<>();
         for (FlightRecording recording : recordings) {

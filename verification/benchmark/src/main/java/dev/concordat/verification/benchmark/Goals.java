@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * {@code mvn -q -T 1 -Pbenchmark,goals -pl verification/benchmark -am clean verify}: everything that a goal was set for, measured in one
- * run, as a table in {@code target/cost/goals.md}.
+ * Writes the table of all performance goals and their results from one run to {@code target/cost/goals.md}. Start it
+ * with {@code mvn -q -T 1 -Pbenchmark,goals -pl verification/benchmark -am clean verify}.
  */
 public final class Goals {
 
@@ -69,7 +69,7 @@ public final class Goals {
                 .collect(Collectors.joining());
     }
 
-    /** Beside 64 commits at once, just before and just after it. */
+    /** Adds the rows of an overload scenario, compared with 64 concurrent commits just before and after it. */
     private void crowd(String who, String kind) {
         String before = kind + ".before";
         String meanwhile = kind + ".crowd";
@@ -166,7 +166,7 @@ public final class Goals {
         return of("Two-services.not-atomic." + callers + "." + figure);
     }
 
-    /** Not a number if it was not measured. */
+    /** Returns the named result, or NaN if it was not measured. */
     private double of(String name) {
         return figures.getOrDefault(name, Double.NaN);
     }

@@ -4,7 +4,7 @@ import jakarta.transaction.TransactionManager;
 import java.sql.Connection;
 import javax.sql.DataSource;
 
-/** A transfer as a transaction manager of Jakarta Transactions does it. */
+/** Runs a transfer with a Jakarta Transactions (JTA) transaction manager. */
 final class JtaTransfers {
 
     private final TransactionManager manager;

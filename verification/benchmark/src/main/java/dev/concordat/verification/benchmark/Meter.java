@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads what a subject has used until now. */
+/** Reads the CPU time and WAL flushes that a subject has used so far. */
 final class Meter {
 
     static final String CALLER = "caller";
@@ -23,10 +23,10 @@ final class Meter {
     }
 
     /**
-     * Since the processes began.
+     * The usage since the processes started.
      *
-     * @param cpu processor time, by whose it is
-     * @param flushes of PostgreSQL's log
+     * @param cpu the CPU time, by process name
+     * @param flushes the number of PostgreSQL WAL flushes
      */
     record Reading(Map<String, Duration> cpu, long flushes) {
 
@@ -37,7 +37,7 @@ final class Meter {
         }
     }
 
-    /** Those that work for it, this one too, by what they are called in tables. */
+    /** Returns the subject's JVMs, including this one, by their names in the tables. */
     static Map<String, ProcessHandle> jvms(Subject subject) {
         Map<String, ProcessHandle> jvms = new TreeMap<>(subject.processes());
         jvms.put(CALLER, ProcessHandle.current());
@@ -51,10 +51,10 @@ final class Meter {
         return new Reading(cpu, flushes());
     }
 
-    /** Processor time of all its processes. */
+    /** Returns the CPU time of all the server's processes. */
     static Duration timeOf(LocalPostgres postgres) {
         List<ProcessHandle> server = postgres.processes();
-        // Pools end idle sessions, and each was a child of the first.
+        // Pools close idle sessions, whose backends were children of the postmaster.
         return time(server).plus(Usage.ofEndedChildren(server.getFirst()));
     }
 

@@ -18,7 +18,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.postgresql.xa.PGXADataSource;
 
-/** Narayana in one process with the pool that its users have (Agroal), and its log on the disk, as it comes. */
+/** The benchmark subject for in-process Narayana, with its usual pool (Agroal) and its default on-disk log. */
 final class Narayana implements Subject {
 
     private final AgroalDataSource first;

@@ -3,7 +3,7 @@ package dev.concordat.verification.benchmark;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.verification.support.Database;
 
-/** Connections to one database, as many for each subject. */
+/** Creates connection pools, with the same size for every subject. */
 final class Pools {
 
     static final int SIZE = 20;

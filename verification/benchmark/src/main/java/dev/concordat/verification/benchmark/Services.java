@@ -23,8 +23,9 @@ import java.util.stream.Stream;
 final class Services implements AutoCloseable {
 
     /**
-     * Of all that is measured, coordinators too: as Java comes, but for a collector for few cores. Its compilers go first where the
-     * system lets them, as for root: among so many busy threads they would take many minutes.
+     * The options of all measured JVMs, including coordinators: the defaults, except for a collector that suits few
+     * cores. Compiler threads get a higher priority where the system allows it, for example as root. Among so many busy
+     * threads, compilation would otherwise take many minutes.
      */
     static final List<String> OPTIONS = List.of(
             "-XX:+UseSerialGC",
@@ -37,7 +38,11 @@ final class Services implements AutoCloseable {
     private final ProcessLeash leash;
     private final List<JavaProcess> banks;
 
-    /** @param delivery value of {@code concordat.participant.delivery} */
+    /**
+     * Starts both banks.
+     *
+     * @param delivery the value of {@code concordat.participant.delivery}
+     */
     Services(Database first, Database second, String coordinators, Path logs, String delivery) {
         this.delivery = delivery;
         try {
@@ -71,7 +76,7 @@ final class Services implements AutoCloseable {
                 leash);
     }
 
-    /** Nothing but the way to our own classes and those that they need. */
+    /** Writes a jar that contains only a manifest, which points to the current class path. */
     private static Path jar(Path file) throws IOException {
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
@@ -86,7 +91,7 @@ final class Services implements AutoCloseable {
         return file;
     }
 
-    /** By their names. */
+    /** Returns the process handles by display name. */
     static Map<String, ProcessHandle> handles(String kind, List<JavaProcess> processes) {
         Map<String, ProcessHandle> handles = new TreeMap<>();
         for (JavaProcess process : processes) {

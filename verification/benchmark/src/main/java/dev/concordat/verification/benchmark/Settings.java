@@ -6,15 +6,16 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What to measure, from the properties of the module's POM.
+ * The benchmark settings, read from the properties of the module's POM.
  *
- * @param repository root of the built source tree
- * @param target where results and logs go
- * @param callers how many there are at once, ascending, one table for each
- * @param rounds in which each subject has its slice
- * @param slice how long one takes
- * @param warmUp the longest that one subject gets with the most callers
- * @param subjects names to be measured, all if there is none; so is the first of their group
+ * @param repository the root of the built source tree
+ * @param target the directory for results and logs
+ * @param callers the numbers of concurrent callers, ascending; each gets one table
+ * @param rounds the number of rounds, in each of which every subject runs one slice
+ * @param slice the duration of a slice
+ * @param warmUp the warm-up limit per subject with the most callers
+ * @param subjects the subjects to measure, or empty for all; the first subject of their comparison is always measured
+ *     too
  */
 record Settings(
         Path repository,
@@ -42,7 +43,10 @@ record Settings(
                 .filter(word -> !word.isEmpty());
     }
 
-    /** Later tables get a fifth, so that a run ends in time. Who is not warm by then is named. */
+    /**
+     * Returns the warm-up limit. Later tables get a fifth of it, to bound the run time. Subjects that are not warm by
+     * then are reported.
+     */
     Duration longestWarmUp(int atOnce) {
         return atOnce == callers.getLast() ? warmUp : warmUp.dividedBy(5);
     }

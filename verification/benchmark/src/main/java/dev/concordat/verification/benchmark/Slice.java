@@ -16,15 +16,15 @@ import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 
 /**
- * What came of some seconds of one subject.
+ * The measurements from running one subject for a few seconds.
  *
- * @param perSecond transfers
- * @param median of their time, in milliseconds
- * @param slow the time that one of a hundred takes at least, in milliseconds
- * @param cpu milliseconds of processor time for one transfer, by whose it is
- * @param compiling the compilers' part of the processor time of its JVMs
- * @param flushes of PostgreSQL's log for one transfer
- * @param failed transfers that threw
+ * @param perSecond transfers per second
+ * @param median the p50 latency in milliseconds
+ * @param slow the p99 latency in milliseconds
+ * @param cpu the CPU time per transfer in milliseconds, by process name
+ * @param compiling the JIT compilers' share of the JVMs' CPU time
+ * @param flushes PostgreSQL WAL flushes per transfer
+ * @param failed the number of transfers that threw an exception
  */
 record Slice(
         double perSecond,
@@ -37,7 +37,7 @@ record Slice(
 
     private static final double MILLION = 1e6;
 
-    /** Has so many callers transfer money for so long. */
+    /** Runs transfers from the given number of callers for the given time. */
     static Slice of(Subject subject, int callers, Duration length, Meter meter) throws InterruptedException {
         Collection<ProcessHandle> jvms = Meter.jvms(subject).values();
         List<Usage> used = WarmUp.usages(jvms);
@@ -83,7 +83,7 @@ record Slice(
         return sorted.length == 0 ? Double.NaN : sorted[(int) (share * (sorted.length - 1))] / MILLION;
     }
 
-    /** One caller, who begins the next transfer when the last one is over. */
+    /** A caller that starts the next transfer when the previous one has finished. */
     private static final class Caller {
 
         private final LongStream.Builder times = LongStream.builder();

@@ -4,18 +4,18 @@ import java.net.URI;
 import java.util.List;
 import java.util.Map;
 
-/** A way to move money between two databases. Thread-safe. */
+/** An implementation under benchmark that moves money between two databases. Thread-safe. */
 interface Subject extends AutoCloseable {
 
-    /** Takes one from an account of the first database and adds it to one of the second; returns when both show it. */
+    /** Moves one unit from an account in the first database to one in the second, and returns when both show it. */
     void transfer(int from, int to) throws Exception;
 
-    /** Processes that work for it, by what they are called in the table; beside this one and the databases. */
+    /** Returns the subject's processes, other than this JVM and the databases, by their names in the table. */
     default Map<String, ProcessHandle> processes() {
         return Map.of();
     }
 
-    /** Where its coordinators answer. */
+    /** Returns the URLs of the subject's coordinators. */
     default List<URI> coordinators() {
         return List.of();
     }

@@ -9,10 +9,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * Medians of all slices, as a table in Markdown.
+ * Formats the medians of all slices as a Markdown table.
  *
- * @param title what was compared
- * @param callers how many there were at once
+ * @param title the name of the comparison
+ * @param callers the number of concurrent callers
+ * @param slices the measured slices, by subject
  */
 record Table(String title, int callers, Map<String, List<Slice>> slices) {
 
@@ -25,7 +26,7 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
         return median(slices.getOrDefault(subject, List.of()), Slice::perSecond);
     }
 
-    /** Transfers a second, beside those of the first subject, round by round. */
+    /** Returns the throughput relative to the first subject, as the median of the per-round ratios. */
     double share(String subject) {
         List<Slice> first = slices.values().iterator().next();
         List<Slice> own = slices.getOrDefault(subject, List.of());
@@ -59,7 +60,7 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
         return text.append('\n').toString();
     }
 
-    /** What the page of goals needs of it. */
+    /** Records the results that {@link Goals} needs. */
     void note(Figures figures) {
         slices.forEach((subject, own) -> {
             String name = title + "." + subject + "." + callers + ".";
@@ -70,7 +71,7 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
         });
     }
 
-    /** Of whatever is neither the caller nor the database. */
+    /** Returns the CPU time of all processes except the caller and the database. */
     private static double ofServices(Slice slice) {
         return cpu(slice)
                 - slice.cpu().getOrDefault(Meter.CALLER, 0.0)

@@ -5,7 +5,7 @@ import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.SQLException;
 
-/** Without atomicity: a crash between the two commits loses money. */
+/** A non-atomic subject with two independent commits. A crash between them loses money. */
 final class TwoCommits implements Subject {
 
     private final HikariDataSource first;

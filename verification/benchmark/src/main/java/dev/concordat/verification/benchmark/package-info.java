@@ -1,6 +1,7 @@
 /**
- * What atomicity costs. Subjects do the same work, one after the other in short slices of one run, so that a machine that grows
- * slower does so for all of them: {@link dev.concordat.verification.benchmark.Cost} runs them, {@link dev.concordat.verification.benchmark.Subject} is one.
+ * Benchmarks for the cost of atomicity, run by {@link dev.concordat.verification.benchmark.Cost}. Each {@link
+ * dev.concordat.verification.benchmark.Subject} does the same work. The subjects alternate in short slices of one run,
+ * so that a slowdown of the machine affects all of them.
  */
 @NullMarked
 package dev.concordat.verification.benchmark;

@@ -13,7 +13,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 import org.springframework.web.service.registry.ImportHttpServices;
 
-/** The bookshop; the same program serves as its branch. */
+/** The bookshop application. A second instance of it acts as the branch store. */
 @SpringBootApplication
 @EnableAsync
 @EnableCaching

@@ -8,7 +8,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Sells at the branch, with every client that a team may have. */
+/** Calls the branch store to sell a book, with any of the common HTTP clients. */
 @Service
 public class Branch {
 
@@ -36,7 +36,7 @@ public class Branch {
         this.feign = feign;
     }
 
-    /** The client that is used. */
+    /** The HTTP client to use. */
     public enum With {
         REST_CLIENT,
         REST_TEMPLATE,
@@ -57,7 +57,7 @@ public class Branch {
         }
     }
 
-    /** The branch writes, then answers 500, the first time that it is asked for this book. */
+    /** Calls an endpoint that writes and then returns 500 on the first request for this book. */
     @Retryable(maxRetries = 2, delay = 1)
     public void sellAtSecondAttempt(String book) {
         restClient
@@ -67,17 +67,17 @@ public class Branch {
                 .toBodilessEntity();
     }
 
-    /** The branch writes, then answers 409. */
+    /** Calls an endpoint that writes and then returns 409. */
     public void sellInVain(String book) {
         feign.sellAndFail(book);
     }
 
-    /** The branch writes, then sends its caller elsewhere. */
+    /** Calls an endpoint that writes and then redirects. */
     public void sellAndFollow(String book) {
         restClient.post().uri(url + "/sales/" + book + "/see-other").retrieve().toBodilessEntity();
     }
 
-    /** The branch writes in another thread than its request's. */
+    /** Calls an endpoint that writes on a thread other than the request thread. */
     public void sellLater(String book) {
         restClient.post().uri(url + "/sales/" + book + "/later").retrieve().toBodilessEntity();
     }

@@ -3,7 +3,7 @@ package dev.concordat.verification.bookshop;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.service.annotation.PostExchange;
 
-/** The branch by Spring's HTTP interfaces. */
+/** A Spring HTTP interface client for the branch store. */
 interface BranchExchange {
 
     @PostExchange("/sales/{book}")

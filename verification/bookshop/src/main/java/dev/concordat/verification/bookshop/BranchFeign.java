@@ -4,7 +4,7 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** The branch by OpenFeign. */
+/** An OpenFeign client for the branch store. */
 @FeignClient(name = "branch", url = "${bookshop.branch}")
 interface BranchFeign {
 

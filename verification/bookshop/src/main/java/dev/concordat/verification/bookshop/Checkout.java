@@ -5,11 +5,11 @@ import org.springframework.resilience.annotation.Retryable;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Where global transactions begin. */
+/** Runs work in a global transaction. */
 @Service
 public class Checkout {
 
-    /** What is done in one. */
+    /** The work to run in the transaction. */
     @FunctionalInterface
     public interface Work {
         void run() throws Exception;
@@ -26,7 +26,7 @@ public class Checkout {
         work.run();
     }
 
-    /** Each attempt is a transaction of its own. */
+    /** Retries on failure, with a new global transaction for each attempt. */
     @Retryable(maxRetries = 2, delay = 1)
     @GlobalTransactional
     public void buyPatiently(Work work) throws Exception {

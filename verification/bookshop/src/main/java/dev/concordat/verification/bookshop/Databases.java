@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
-/** Besides the database that Spring Boot sets up: the warehouse's, and one for each tenant. */
+/** Configures the data sources in addition to Spring Boot's default: one for the warehouse and one per tenant. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(TenantProperties.class)
 public class Databases {

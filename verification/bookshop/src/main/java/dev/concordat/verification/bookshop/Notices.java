@@ -8,7 +8,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.event.TransactionalEventListener;
 
-/** What is done beside a sale. */
+/** Side work of a sale: asynchronous methods, a cached lookup and a transactional event listener. */
 @Service
 public class Notices {
 

@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 import org.springframework.web.servlet.support.ServletUriComponentsBuilder;
 
-/** Sells for other shops. */
+/** The endpoints through which other shops sell books here. */
 @RestController
 @RequestMapping("/sales")
 class SaleController {

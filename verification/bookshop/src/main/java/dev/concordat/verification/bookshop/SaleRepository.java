@@ -2,5 +2,5 @@ package dev.concordat.verification.bookshop;
 
 import org.springframework.data.jpa.repository.JpaRepository;
 
-/** The books that were sold. */
+/** The JPA repository of sold books. */
 interface SaleRepository extends JpaRepository<Sale, Long> {}

@@ -7,7 +7,7 @@ import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
 
-/** What selling a book writes, in ordinary local transactions. */
+/** Writes the records of a sale in ordinary local transactions. */
 @Service
 public class Sales {
 
@@ -30,7 +30,7 @@ public class Sales {
         this.events = events;
     }
 
-    /** A sale was written down. */
+    /** The event published when a sale is saved. */
     public record Sold(String book) {}
 
     @Transactional
@@ -45,7 +45,7 @@ public class Sales {
         jdbc.query("select write_receipt(?)", row -> {}, book);
     }
 
-    /** As the tenant's own role, for row-level security. */
+    /** Writes under the tenant's database role, as row-level security requires. */
     @Transactional
     public void sellAs(String role, String book) {
         jdbc.execute("set local role " + role);

@@ -2,14 +2,14 @@ package dev.concordat.verification.bookshop;
 
 import org.jspecify.annotations.Nullable;
 
-/** For whom this thread works. */
+/** Holds the current thread's tenant. */
 public final class Tenant {
 
     private static final ThreadLocal<@Nullable String> CURRENT = new ThreadLocal<>();
 
     private Tenant() {}
 
-    /** Works for that tenant. */
+    /** Runs the work with the given tenant as the current one. */
     public static void during(String tenant, Runnable work) {
         String before = CURRENT.get();
         CURRENT.set(tenant);

@@ -7,12 +7,12 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
-/** Leads to the database of the {@linkplain Tenant current tenant}. */
+/** Routes connections to the database of the {@linkplain Tenant current tenant}. */
 public final class TenantDataSource extends AbstractRoutingDataSource implements DisposableBean {
 
     private final Map<Object, Object> pools = new LinkedHashMap<>();
 
-    /** With a pool for each. */
+    /** Creates one pool per tenant. */
     public TenantDataSource(TenantProperties tenants) {
         tenants.databases().forEach((name, url) -> pools.put(name, pool(tenants, url)));
         setTargetDataSources(pools);

@@ -1,4 +1,4 @@
-/** A shop with a warehouse of its own and a database for each tenant, written as an ordinary Spring application. */
+/** A bookshop with a warehouse database and one database per tenant, written as an ordinary Spring application. */
 @NullMarked
 package dev.concordat.verification.bookshop;
 

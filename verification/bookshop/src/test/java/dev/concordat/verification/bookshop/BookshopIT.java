@@ -33,16 +33,16 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
 /**
- * An ordinary application with the starter, the coordinator's URL and the annotation, {@linkplain Deployment deployed}: a shop and
- * a worker without a web server call a branch behind nginx.
+ * Tests an ordinary application that adds only the starter, the coordinator's URL and the annotation. It is {@linkplain
+ * Deployment deployed} as a shop and a worker without a web server, which call a branch store behind nginx.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BookshopIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    /** What selling a book leaves in a branch. */
+    /** The tables that a sale writes at the branch store. */
     private static final List<String> SOLD = List.of("usual.receipt", "usual.sale", "warehouse.receipt");
-    /** What it leaves where only the usual database is written. */
+    /** The tables that a sale writes if it uses only the default database. */
     private static final List<String> SOLD_USUALLY = List.of("usual.receipt", "usual.sale");
 
     private static final String ROLE = "bookshop_tenant";
@@ -97,7 +97,7 @@ class BookshopIT {
                 .hasMessage("changed my mind");
     }
 
-    /** In a committed transaction all of it is there, in one that failed none. */
+    /** Asserts that the work leaves no rows if the transaction fails, and all expected rows if it commits. */
     private void isAllOrNothing(Work work, String book, List<String> ofShop, List<String> ofBranch) throws Exception {
         buyAndFail(work);
         nothingStaysPrepared();
@@ -147,7 +147,7 @@ class BookshopIT {
     }
 
     @Test
-    void allDatabasesOfAServiceTakePart() throws Exception {
+    void enlistsAllDatabasesOfAService() throws Exception {
         String book = book();
         isAllOrNothing(
                 () -> {
@@ -159,9 +159,9 @@ class BookshopIT {
                 List.of());
     }
 
-    /** Else whoever writes back what he has read undoes the commit before, with JPA each entity that is changed. */
+    /** Otherwise a read-modify-write would undo the previous commit, which with JPA affects every modified entity. */
     @Test
-    void eachTransactionSeesTheOneBeforeInAllDatabases() throws Exception {
+    void eachTransactionSeesThePreviousCommitInAllDatabases() throws Exception {
         String first = book();
         for (int i = 0; i < 30; i++) {
             checkout.buy(() -> {
@@ -184,7 +184,7 @@ class BookshopIT {
     }
 
     @Test
-    void theDatabaseOfEachTenantTakesPart() throws Exception {
+    void enlistsTheDatabaseOfEachTenant() throws Exception {
         String book = book();
         isAllOrNothing(
                 () -> {
@@ -198,14 +198,14 @@ class BookshopIT {
 
     @ParameterizedTest
     @EnumSource(Branch.With.class)
-    void aCallTakesPartByWhateverClient(Branch.With client) throws Exception {
+    void propagatesTheTransactionWithEveryHttpClient(Branch.With client) throws Exception {
         String book = book();
         Branch calls = shop.bean(Branch.class);
         isAllOrNothing(() -> calls.sell(book, client), book, List.of(), SOLD);
     }
 
     @Test
-    void eightCallsAtOnceTakePart() throws Exception {
+    void enlistsEightConcurrentCalls() throws Exception {
         String book = book();
         Branch calls = shop.bean(Branch.class);
         Notices notices = shop.bean(Notices.class);
@@ -224,33 +224,33 @@ class BookshopIT {
     }
 
     @Test
-    void workInAnAsyncMethodTakesPart() throws Exception {
+    void enlistsWorkInAnAsyncMethod() throws Exception {
         String book = book();
         Notices notices = shop.bean(Notices.class);
         isAllOrNothing(() -> notices.sellMeanwhile(book).join(), book, SOLD_USUALLY, List.of());
     }
 
     @Test
-    void aCalleeThatWorksInAnotherThreadTakesPart() throws Exception {
+    void enlistsACalleeThatWorksInAnotherThread() throws Exception {
         String book = book();
         Branch calls = shop.bean(Branch.class);
         isAllOrNothing(() -> calls.sellLater(book), book, List.of(), SOLD_USUALLY);
     }
 
     @Test
-    void aFunctionThatWritesTakesPart() throws Exception {
+    void enlistsWritesOfADatabaseFunction() throws Exception {
         String book = book();
         isAllOrNothing(() -> sales.sellThroughFunction(book), book, List.of("usual.receipt"), List.of());
     }
 
     @Test
-    void workAsATenantsRoleTakesPart() throws Exception {
+    void enlistsWorkUnderATenantRole() throws Exception {
         String book = book();
         isAllOrNothing(() -> sales.sellAs(ROLE, book), book, List.of("usual.receipt"), List.of());
     }
 
     @Test
-    void aCallThatIsRetriedCountsOnce() throws Exception {
+    void retriedCallTakesEffectOnce() throws Exception {
         String book = book();
 
         checkout.buy(() -> shop.bean(Branch.class).sellAtSecondAttempt(book));
@@ -260,7 +260,7 @@ class BookshopIT {
     }
 
     @Test
-    void aTransactionThatIsRetriedCountsOnce() throws Exception {
+    void retriedTransactionTakesEffectOnce() throws Exception {
         String book = book();
         AtomicInteger attempts = new AtomicInteger();
 
@@ -276,7 +276,7 @@ class BookshopIT {
     }
 
     @Test
-    void aCallThatFailedLeavesNothingAlthoughItsCallerGoesOn() throws Exception {
+    void failedCallIsRolledBackEvenIfTheCallerCommits() throws Exception {
         String book = book();
 
         checkout.buy(() -> {
@@ -309,7 +309,7 @@ class BookshopIT {
     }
 
     @Test
-    void anIndependentLocalTransactionStays() {
+    void requiresNewLocalTransactionSurvivesGlobalRollback() {
         String book = book();
         String noted = book();
         assertThatThrownBy(() -> checkout.buyInOne(() -> {
@@ -325,7 +325,7 @@ class BookshopIT {
     }
 
     @Test
-    void listenersHearOfWhatIsCommittedAndOfNothingElse() throws Exception {
+    void listenersReceiveOnlyEventsOfCommittedTransactions() throws Exception {
         String book = book();
         String other = book();
         checkout.buy(() -> sales.sell(book));
@@ -337,7 +337,7 @@ class BookshopIT {
     }
 
     @Test
-    void cachedReadsAreNoMatter() throws Exception {
+    void cachedReadsDoNotAffectTheTransaction() throws Exception {
         String book = book();
         Notices notices = shop.bean(Notices.class);
         isAllOrNothing(

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A coordinator, a participant and an initiator that speak with nobody who shows no certificate. */
+/** Tests a coordinator, a participant and an initiator that all require mutual TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
 class CertifiedIT {
@@ -38,7 +38,10 @@ class CertifiedIT {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Authority AUTHORITY = Authority.named("everybody");
 
-    /** Of the same name, so that its certificates are shown to those who want one of the other. */
+    /**
+     * An untrusted CA with the same name, so that clients present its certificates when a server requests the trusted
+     * CA.
+     */
     private static final Authority IMPOSTOR = Authority.named("everybody");
 
     private final Site site = Site.shared();
@@ -91,7 +94,10 @@ class CertifiedIT {
                 ProcessLeash.around(data));
     }
 
-    /** Its certificate has its name as a participant: a coordinator lets nobody speak for another one. */
+    /**
+     * Returns a service's settings. Its certificate carries its participant name, because a coordinator does not let a
+     * principal act for another participant.
+     */
     private String[] service(String name, String... further) {
         return Stream.of(
                         Stream.of(
@@ -153,7 +159,7 @@ class CertifiedIT {
     }
 
     @Test
-    void aTransactionIsDecidedDeliveredAndKnowsWhoBeganIt() throws Exception {
+    void transactionCommitsOverMutualTlsAndListsItsParticipant() throws Exception {
         sell("certified");
 
         assertSold("certified");
@@ -163,7 +169,7 @@ class CertifiedIT {
     }
 
     @Test
-    void aRenewedCertificateOfTheNodeIsShownWithoutARestart() throws Exception {
+    void nodePresentsRenewedCertificateWithoutRestart() throws Exception {
         Certificate before = shownByTheNode();
 
         AUTHORITY.certify("n1").write(certificates, "n1");
@@ -174,7 +180,7 @@ class CertifiedIT {
     }
 
     @Test
-    void strangersAreNotHeard() {
+    void rejectsMissingExpiredAndUntrustedCertificates() {
         for (SSLContext stranger : List.of(
                 Certified.nobodyTrusting(AUTHORITY),
                 AUTHORITY.expired("ops").trusting(AUTHORITY),

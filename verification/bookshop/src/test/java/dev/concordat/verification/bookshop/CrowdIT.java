@@ -37,9 +37,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.web.client.HttpServerErrorException;
 
 /**
- * Two services on one server with half as many slots for prepared transactions as their callers need: each sells at both, in three
- * databases. Somebody commits in each second in which the machine is there for others, too. {@code SlotCrowdTest} has many more callers,
- * and a clock of its own.
+ * Tests two services on one PostgreSQL server that has half the prepared-transaction slots that their callers need.
+ * Each caller sells at both services, in three databases. Some transaction must commit in every second in which the
+ * machine is responsive. {@code SlotCrowdTest} covers many more callers, with a simulated clock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("long")
@@ -49,10 +49,10 @@ class CrowdIT {
     private static final int SLOTS = CALLERS * 3 / 2;
     private static final Duration RUN = Duration.ofSeconds(10);
 
-    /** What vanished callers leave has to grow old meanwhile. */
+    /** Longer, so that the branches of vanished callers have time to age. */
     private static final Duration RUN_WITH_VANISHING = RUN.multipliedBy(2);
 
-    /** How often the machine answers in a second when it is not too busy; it is asked twice as often. */
+    /** The number of health checks per second that succeed on a responsive machine. Twice as many are attempted. */
     private static final int ANSWERS = 10;
 
     private final Site site = Site.shared();
@@ -93,7 +93,7 @@ class CrowdIT {
         return Site.query(server.admin(), "select gid from pg_prepared_xacts");
     }
 
-    /** What came of a run. */
+    /** The results of a run. */
     private static final class Tally {
         private final long start = System.nanoTime();
         private final Duration run;
@@ -118,7 +118,10 @@ class CrowdIT {
             }
         }
 
-        /** Longer times without a commit, though the machine had some for others; in milliseconds, from and to. */
+        /**
+         * Returns the long intervals without a commit during which the machine was responsive, as ranges in
+         * milliseconds.
+         */
         List<String> standstills(int longest) {
             List<String> found = new ArrayList<>();
             long last = 0;
@@ -147,8 +150,8 @@ class CrowdIT {
     }
 
     /**
-     * Over a connection of its own each time: no pool keeps it, and no slot. A commit waits for the disk, too, so an answer counts
-     * when the disk has answered.
+     * Checks repeatedly that the machine is responsive. Each check opens a new connection, so it waits for neither a
+     * pool nor a slot. It also flushes to the disk, as a commit does.
      */
     private void askMeanwhile(Tally tally) {
         while (tally.millis() < tally.run.toMillis()) {
@@ -175,7 +178,7 @@ class CrowdIT {
                         try {
                             if (vanishes) {
                                 sellAndVanish();
-                                // A caller that vanishes is missed for a while; at once would be a flood of them.
+                                // Pause, or this caller would flood the server with abandoned branches.
                                 pause(500);
                             } else {
                                 sell();
@@ -183,8 +186,7 @@ class CrowdIT {
                             }
                         } catch (Exception e) {
                             tally.failed(e);
-                            // As a caller that was refused and comes again: else the crowd would spend its time on
-                            // refusals.
+                            // Back off like a rejected client, or the run would be spent on rejections.
                             pause(200);
                         }
                     }
@@ -194,7 +196,7 @@ class CrowdIT {
         return tally;
     }
 
-    /** Sets the pace of callers and questions. Nothing is waited for. */
+    /** Paces the callers and the health checks. It does not wait for a condition. */
     private static void pause(long millis) {
         try {
             Thread.sleep(millis);
@@ -211,7 +213,7 @@ class CrowdIT {
         });
     }
 
-    /** As a caller that dies between its call and its commit. */
+    /** Simulates a caller that dies between its call and its commit. */
     private void sellAndVanish() throws Exception {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         new SecureRandom().nextBytes(random);
@@ -225,7 +227,7 @@ class CrowdIT {
     }
 
     @Test
-    void thereIsNoErrorButOverloadAndProgressAllTheTime() throws Exception {
+    void commitsContinuouslyAndFailsOnlyWithOverload() throws Exception {
         Tally tally = run(0, RUN);
 
         assertThat(tally.errors).isEmpty();
@@ -236,8 +238,8 @@ class CrowdIT {
     }
 
     @Test
-    void whatVanishedCallersLeaveIsGoneLongBeforeItsTimeIsUp() throws Exception {
-        // The worst moment to begin at: they have all that first branches may take.
+    void rollsBackAbandonedBranchesLongBeforeTheirTimeout() throws Exception {
+        // Start in the worst state: abandoned branches hold all slots that first branches may use.
         for (int i = 0; i < SLOTS * 2 / 3; i++) {
             sellAndVanish();
         }
@@ -251,7 +253,7 @@ class CrowdIT {
 
         assertThat(tally.errors.keySet()).allMatch(error -> error.contains("in-doubt-inquiry"));
         assertThat(tally.commits).as("%s", tally).isNotEmpty();
-        // Both may take the last slots at one moment, and know better after two looks.
+        // Both services may take the last slots simultaneously, and need two checks to correct that.
         assertThat(tally.standstills(3_000)).as("%s", tally).isEmpty();
         assertThat(oldest)
                 .as("age in seconds of what is left, at the end of the run")

@@ -13,18 +13,22 @@ import java.util.stream.Stream;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** One bookshop, running, on databases of its own: nothing is set but addresses, names and passwords. */
+/** A running bookshop with its own databases, configured only with addresses, names and passwords. */
 final class Shops implements AutoCloseable {
 
     private final Map<String, Database> databases = new LinkedHashMap<>();
     private final ConfigurableApplicationContext context;
 
-    /** @param further settings, {@code name=value} */
+    /**
+     * Starts a shop with databases on the site's server.
+     *
+     * @param further additional properties, as {@code name=value}
+     */
     Shops(String name, Site site, String... further) {
         this(name, site, site::createDatabase, further);
     }
 
-    /** With databases from elsewhere, by their names. */
+    /** Starts a shop with databases that the given function creates by name. */
     Shops(String name, Site site, Function<String, Database> server, String... further) {
         for (String store : List.of("usual", "warehouse", "tenant_a", "tenant_b")) {
             databases.put(store, created(server, name + "_" + store));
@@ -57,7 +61,7 @@ final class Shops implements AutoCloseable {
                         .toArray(String[]::new));
     }
 
-    /** With the settings of a {@link Deployment}. */
+    /** Starts a shop with the settings of a {@link Deployment}. */
     static Shops deployed(String name, Site site, Map<String, String> deployment, URI branch) {
         Stream<String> settings = deployment.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue());
         return new Shops(
@@ -95,7 +99,7 @@ final class Shops implements AutoCloseable {
         return database;
     }
 
-    /** The books of all receipts there. */
+    /** Returns the books of all receipts in the given database. */
     List<String> receipts(String store) {
         return Site.query(of(store), "select book from receipt order by book");
     }
@@ -104,7 +108,7 @@ final class Shops implements AutoCloseable {
         return Site.query(of("usual"), "select book from sale order by book");
     }
 
-    /** All rows of that book in all databases. */
+    /** Returns {@code database.table} for each row of the book, across all databases. */
     List<String> traces(String book) {
         return databases.entrySet().stream()
                 .flatMap(entry -> Site.query(

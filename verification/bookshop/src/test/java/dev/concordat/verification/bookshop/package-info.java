@@ -1,4 +1,6 @@
-/** Tests of what of the bookshop takes part in global transactions, a row each. */
+/**
+ * Integration tests of the bookshop, which check feature by feature that its work participates in global transactions.
+ */
 @NullMarked
 package dev.concordat.verification.bookshop;
 

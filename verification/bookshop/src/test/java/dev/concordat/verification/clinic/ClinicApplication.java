@@ -3,11 +3,11 @@ package dev.concordat.verification.clinic;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 
-/** One of several instances. Knows nothing of global transactions. */
+/** The clinic service, which runs as several instances and contains no code for global transactions. */
 @SpringBootApplication
 public class ClinicApplication {
 
-    /** With settings as arguments. */
+    /** Starts an instance with the properties given as arguments. */
     public static void main(String[] arguments) {
         SpringApplication.run(ClinicApplication.class, arguments);
     }

@@ -31,7 +31,7 @@ import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
-/** Two services with a database and two instances each, called in turn, as one conversation. */
+/** Tests conversations with two services, each with one database and two instances that are called round-robin. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClinicIT {
 
@@ -134,7 +134,7 @@ class ClinicIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jpa", "jdbc"})
-    void ifTheTransactionFailsNothingIsThere(String way) {
+    void failedConversationLeavesNoRows(String way) {
         assertThatThrownBy(() -> visits.inConversation(() -> {
                     visit(clinic, way);
                     visit(pharmacy, way);
@@ -162,7 +162,7 @@ class ClinicIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"jpa", "jdbc"})
-    void aCallThatFailsIsUndoneAndTheRestCommits(String way) {
+    void failedCallIsRolledBackAndTheRestCommits(String way) {
         visits.inConversation(() -> {
             long owner = create(clinic, way, "Ada");
             addPet(clinic, way, owner, "Rex");
@@ -178,7 +178,7 @@ class ClinicIT {
     }
 
     @Test
-    void callsAtOnceWorkInOneLocalTransaction() {
+    void concurrentCallsShareOneLocalTransaction() {
         visits.inConversation(() -> {
             long owner = create(clinic, "jpa", "Ada");
             List<CompletableFuture<Void>> calls = new ArrayList<>();
@@ -195,7 +195,7 @@ class ClinicIT {
     }
 
     @Test
-    void anInstanceThatIsKilledTakesItsWorkAlongAndTheTransactionAborts() throws Exception {
+    void transactionAbortsWhenTheInstanceHoldingItsWorkIsKilled() throws Exception {
         int port = Ports.free();
         Process instance = instance(clinic.settings("clinic-3", port));
         String address = "http://127.0.0.1:" + port + "/jdbc/owners";

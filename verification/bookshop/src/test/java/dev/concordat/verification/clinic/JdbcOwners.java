@@ -8,7 +8,7 @@ import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** By JDBC. */
+/** The JDBC implementation of {@link Owners}. */
 @Service("jdbc")
 class JdbcOwners implements Owners {
 

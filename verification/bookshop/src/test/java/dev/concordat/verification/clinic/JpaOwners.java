@@ -5,7 +5,7 @@ import java.util.List;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** By JPA. */
+/** The JPA implementation of {@link Owners}. */
 @Service("jpa")
 class JpaOwners implements Owners {
 

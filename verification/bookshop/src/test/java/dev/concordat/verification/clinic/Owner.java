@@ -13,7 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody with pets. */
+/** A pet owner. */
 @Entity
 public class Owner {
 

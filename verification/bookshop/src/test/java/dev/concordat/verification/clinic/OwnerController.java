@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 
-/** The clinic's face; {@code way} is jpa or jdbc. */
+/** The clinic's REST API. The path variable {@code way} selects {@code jpa} or {@code jdbc}. */
 @RestController
 @RequestMapping("/{way}/owners")
 class OwnerController {

@@ -2,5 +2,5 @@ package dev.concordat.verification.clinic;
 
 import org.springframework.data.jpa.repository.JpaRepository;
 
-/** Owners. */
+/** The JPA repository of owners. */
 public interface OwnerRepository extends JpaRepository<Owner, Long> {}

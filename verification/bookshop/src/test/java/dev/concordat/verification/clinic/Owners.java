@@ -3,7 +3,7 @@ package dev.concordat.verification.clinic;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** What can be done with owners. A name that is empty is refused by the database. */
+/** Operations on pet owners. The database rejects an empty name. */
 interface Owners {
 
     long create(String name);
@@ -16,7 +16,7 @@ interface Owners {
     void addPet(long owner, String pet);
 
     /**
-     * Name and pets.
+     * Returns the owner's name, followed by the pets' names.
      *
      * @throws NoSuchElementException if there is no such owner
      */

@@ -6,7 +6,7 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import org.jspecify.annotations.Nullable;
 
-/** An animal. */
+/** A pet of an {@link Owner}. */
 @Entity
 public class Pet {
 

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** One service, two instances, one database; calls go to the instances in turn. */
+/** A running clinic service with two instances and one database. Calls go to the instances round-robin. */
 final class Practice implements AutoCloseable {
 
     private final String name;
@@ -46,7 +46,7 @@ final class Practice implements AutoCloseable {
                 "--concordat.coordinator.urls=" + site.coordinator());
     }
 
-    /** The address of each instance in turn. */
+    /** Returns the URL of the next instance. */
     String next() {
         return url(turn.getAndIncrement() % instances.size());
     }
@@ -55,7 +55,7 @@ final class Practice implements AutoCloseable {
         return "http://127.0.0.1:" + instances.get(instance).getEnvironment().getRequiredProperty("local.server.port");
     }
 
-    /** Owners and pets that are committed. */
+    /** Returns the committed owners and their pets. */
     List<String> rows() {
         return Site.query(
                 database,
@@ -63,7 +63,7 @@ final class Practice implements AutoCloseable {
                         + " left join pet p on p.owner_id = o.id group by o.id, o.name order by o.id");
     }
 
-    /** Local transactions that are held open. */
+    /** Returns the local transactions that are held open. */
     List<String> held() {
         return Site.query(
                 database,

@@ -1,6 +1,6 @@
 /**
- * A clinic written as an ordinary Spring application, whose calls build on what earlier calls of the same transaction
- * have written.
+ * A clinic, written as an ordinary Spring application, and its tests. Its calls depend on the writes of earlier calls
+ * in the same transaction.
  */
 @NullMarked
 package dev.concordat.verification.clinic;

@@ -5,7 +5,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A number in the service's database. */
+/** An endpoint that increments a number in the service's database. */
 @RestController
 public class Counter {
 

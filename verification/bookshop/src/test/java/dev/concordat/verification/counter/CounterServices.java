@@ -36,12 +36,12 @@ final class CounterServices implements AutoCloseable {
     private final ProcessLeash leash = ProcessLeash.around(directory);
     private final Path jar;
 
-    /** With the starter of this build. */
+    /** Uses the starter of this build. */
     CounterServices() {
         this.jar = ServiceJar.of(CounterApplication.class, classPath().toList(), directory);
     }
 
-    /** With the starter of a release. */
+    /** Uses the starter of a release. */
     CounterServices(Release release) {
         List<Path> entries = new ArrayList<>(release.starter());
         classPath()

@@ -10,7 +10,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** Global transactions that increment the counters of the given services and then the local one. */
+/** Runs global transactions that increment the counters of the given services and then the local one. */
 @RestController
 public class Increments {
 

@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Three coordinators with tokens behind one nginx, which sends each request to the next node. A conversation calls two instances
- * of one service, so the second call is forwarded to the first instance, and the commit needs a voting round.
+ * Tests three coordinators with tokens behind one nginx, which sends each request to the next node. A conversation
+ * calls two instances of one service, so the second call is forwarded to the first instance, and the commit needs a
+ * voting round.
  */
 @Tag("long")
 class LoadBalancedCoordinatorsIT {

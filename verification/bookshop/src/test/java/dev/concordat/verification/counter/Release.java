@@ -71,7 +71,7 @@ record Release(Path directory) {
         }
     }
 
-    /** Without the tests and static checks that the release has already passed. */
+    /** Returns the build command, which skips the tests and static checks that the release has already passed. */
     private static List<String> maven() {
         String home = System.getProperty("maven.home");
         List<String> command = new ArrayList<>(List.of(

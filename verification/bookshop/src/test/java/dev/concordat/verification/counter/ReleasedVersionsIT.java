@@ -20,8 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * A service with a released starter and one with this build's starter share transactions, under a coordinator of either version.
- * Neither has a setting that selects how phase two is delivered. {@code -Dreleases} lists the commits to test.
+ * Tests that a service with a released starter and one with this build's starter share transactions, under a
+ * coordinator of either version. Neither has a setting that selects how phase two is delivered. {@code -Dreleases}
+ * lists the commits to test.
  */
 @Tag("long")
 class ReleasedVersionsIT {
@@ -89,7 +90,7 @@ class ReleasedVersionsIT {
         }
     }
 
-    /** With a long grace period, so that recovery cannot make up for a phase two that is not delivered. */
+    /** Starts a service with a long grace period, so that recovery cannot hide an undelivered phase two. */
     private static JavaProcess start(CounterServices services, CounterDatabase counter, URI coordinator) {
         int port = Ports.free();
         return services.start(

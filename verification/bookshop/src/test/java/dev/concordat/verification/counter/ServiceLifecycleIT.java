@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Phase two is available from the first transaction of a process to its last one, with or without a web server. */
+/** Tests that phase two works from the first transaction of a process to its last, with or without a web server. */
 class ServiceLifecycleIT {
 
     @AutoClose

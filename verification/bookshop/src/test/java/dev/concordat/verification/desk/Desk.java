@@ -9,7 +9,7 @@ import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.web.client.RestClient;
 
-/** Where global transactions begin; without a database of its own. */
+/** The initiating application of the clinic tests. It has no database. */
 @SpringBootConfiguration
 @EnableAutoConfiguration(exclude = {DataSourceAutoConfiguration.class, HibernateJpaAutoConfiguration.class})
 public class Desk {
@@ -24,16 +24,16 @@ public class Desk {
         return new Visits();
     }
 
-    /** What is done in one transaction. */
+    /** Runs work in a global transaction. */
     public static class Visits {
 
-        /** Calls that see what earlier ones wrote. */
+        /** Runs a conversation, in which a call sees the writes of earlier calls. */
         @GlobalTransactional(prepare = Prepare.ON_REQUEST)
         public void inConversation(Runnable work) {
             work.run();
         }
 
-        /** Calls that do not. */
+        /** Runs with early prepare, so a call does not see the writes of earlier calls. */
         @GlobalTransactional
         public void asUsual(Runnable work) {
             work.run();

@@ -1,4 +1,4 @@
-/** Begins the clinic's transactions. A package of its own, because an application takes in what its package holds. */
+/** The initiator of the clinic's transactions. It has its own package to keep it out of the clinic's component scan. */
 @NullMarked
 package dev.concordat.verification.desk;
 

@@ -16,8 +16,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * The tables of {@code docs/configuration.md} are what the properties say of themselves; {@code -Dconfiguration.write}
- * writes them anew.
+ * Checks that the tables of {@code docs/configuration.md} match the properties' metadata. {@code -Dconfiguration.write}
+ * regenerates them.
  */
 class ConfigurationPageTest {
 
@@ -28,7 +28,7 @@ class ConfigurationPageTest {
             Pattern.compile("(<!-- properties of (\\S+) -->\n).*?(<!-- end -->)", Pattern.DOTALL);
 
     @Test
-    void theTablesAreWhatThePropertiesSay() throws IOException {
+    void tablesMatchThePropertyMetadata() throws IOException {
         String page = Files.readString(PAGE);
         String renewed = TABLE.matcher(page)
                 .replaceAll(found -> Matcher.quoteReplacement(
@@ -54,7 +54,7 @@ class ConfigurationPageTest {
         return "| property | default | what it is |\n|---|---|---|\n" + String.join("", rows.values());
     }
 
-    /** As the compiler has left them in the module. */
+    /** Reads the property metadata that the compiler generated for the module. */
     private static List<JsonNode> properties(String module) {
         try {
             return JsonMapper.shared()
@@ -67,7 +67,7 @@ class ConfigurationPageTest {
         }
     }
 
-    /** As it would be written in a file: {@code 5s} for {@code PT5S}. */
+    /** Formats the default value as in a properties file: {@code 5s} for {@code PT5S}. */
     private static String standard(JsonNode property) {
         JsonNode value = property.path("defaultValue");
         if (value.isMissingNode()) {

@@ -27,7 +27,10 @@ import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
-/** The page for newcomers: its bank is compiled and runs twice, and its calls give what it says. Docker and Maven are ours. */
+/**
+ * Tests the getting-started guide: compiles its bank, runs two instances and checks the documented output of its calls.
+ * The test's own setup replaces the guide's Docker and Maven steps.
+ */
 @Tag("long")
 class GettingStartedIT {
 
@@ -72,7 +75,7 @@ class GettingStartedIT {
         assertThat(site.prepared()).isEmpty();
     }
 
-    /** As the page starts it, but for addresses. */
+    /** Starts a bank as the guide does, except for the addresses. */
     private static ConfigurableApplicationContext bank(
             String name, String otherPort, ClassLoader classes, Path settings, Site site)
             throws ClassNotFoundException {
@@ -90,7 +93,7 @@ class GettingStartedIT {
                         "--concordat.coordinator.urls=" + site.coordinator());
     }
 
-    /** What the commands print. */
+    /** Runs the commands and returns their output. */
     private static String typed(
             String commands, ConfigurableApplicationContext north, ConfigurableApplicationContext south)
             throws IOException, InterruptedException {
@@ -107,9 +110,9 @@ class GettingStartedIT {
         return bank.getEnvironment().getRequiredProperty("local.server.port");
     }
 
-    /** Its dependencies are those that this test has compiled and run the bank with. */
+    /** The guide's dependencies must be those with which this test compiles and runs the bank. */
     @Test
-    void thePomIsRight() throws Exception {
+    void guidePomMatchesTheTestedDependencies() throws Exception {
         Document pom = DocumentBuilderFactory.newDefaultInstance()
                 .newDocumentBuilder()
                 .parse(new InputSource(new StringReader(PAGE.file("pom.xml"))));

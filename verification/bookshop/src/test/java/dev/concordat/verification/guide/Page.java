@@ -9,7 +9,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A page of the docs with files to write and commands to type. */
+/** A documentation page, from which tests extract files and shell commands. */
 record Page(String text) {
 
     private static final Path DOCS =
@@ -23,7 +23,7 @@ record Page(String text) {
         }
     }
 
-    /** The content of a file: the block after the line that ends with its name. */
+    /** Returns a file's content, which is the code block after the line that ends with its name. */
     String file(String name) {
         Matcher block = Pattern.compile("`" + Pattern.quote(name) + "`:\n\n```[a-z]+\n(.*?)```", Pattern.DOTALL)
                 .matcher(text);
@@ -33,7 +33,7 @@ record Page(String text) {
         return block.group(1);
     }
 
-    /** The blocks of commands below a heading. */
+    /** Returns the command blocks below a heading. */
     List<String> commands(String heading) {
         int start = text.indexOf("\n## " + heading + "\n");
         if (start < 0) {

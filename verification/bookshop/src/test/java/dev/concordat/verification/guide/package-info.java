@@ -1,4 +1,4 @@
-/** What the docs tell a newcomer to write and to type, written and typed. */
+/** Tests that run the code and commands of the documentation and check its generated tables. */
 @NullMarked
 package dev.concordat.verification.guide;
 

@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What can be seen of the services of the probe from outside. */
+/** A probe test bed: the externally observable state of the services under test. */
 interface Bed {
 
-    /** What is prepared, held open or not ended, by names that contain those of the transactions. */
+    /** Returns everything that is prepared, held open or unfinished, as names that contain the transaction ids. */
     List<String> open(Collection<String> transactions);
 
-    /** The rows of those runs, by run and mark. */
+    /** Returns the rows of the given runs, by run and mark. */
     Map<String, Map<String, List<Place>>> rows(Collection<String> runs);
 
-    /** What the coordinators decided; empty if they know nothing of it. */
+    /** Returns the coordinators' decision, or empty if they do not know the transaction. */
     Optional<Decision> decision(String transaction);
 }

@@ -5,23 +5,23 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * On what a row depends.
+ * The units that determine whether a written row must exist.
  *
- * @param units all must end well for it to be there
- * @param global the global transaction whose decision it follows; absent where none owns it
+ * @param units the units that must all succeed for the row to exist
+ * @param global the global transaction whose decision the row follows, or null if there is none
  */
 record Belonging(List<Unit> units, @Nullable Unit global) {
     Belonging {
         units = List.copyOf(units);
     }
 
-    /** Of a row that is written there. */
+    /** Computes the dependencies of a row that is written in the given unit. */
     static Belonging of(Unit innermost) {
         List<Unit> locals = new ArrayList<>();
         List<Unit> calls = new ArrayList<>();
         for (Unit unit = innermost; unit != null; unit = unit.parent()) {
             switch (unit.kind()) {
-                // What another service or thread does is not part of a local transaction around the call.
+                // Work in another service or thread is not part of a local transaction around the call.
                 case LOCAL, LOCAL_NEW -> {
                     if (calls.isEmpty()) {
                         locals.add(unit);

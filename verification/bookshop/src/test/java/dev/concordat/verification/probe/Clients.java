@@ -7,7 +7,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** The clients of an application, all from Spring's builders. */
+/** Calls a service with any of the supported HTTP clients, all created with Spring's builders. */
 @Component
 class Clients {
 
@@ -30,7 +30,7 @@ class Clients {
         this.feign = feign;
     }
 
-    /** Returns if the answer is none that says of an error. */
+    /** Makes the call, and throws an exception if the response has an error status. */
     void call(Step.Client client, URI base, String run, int unit) {
         URI address = URI.create(base + "/probe/" + run + "/" + unit);
         switch (client) {

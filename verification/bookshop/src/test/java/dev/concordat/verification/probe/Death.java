@@ -5,10 +5,12 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Who dies in a run, and where.
+ * A planned kill: the process to kill during a run, and when.
  *
- * @param step which one of the steps, from one on, if it is to be at a step
- * @param lag how much later; nothing means that the process does not get any further
+ * @param victim the role of the process to kill
+ * @param moment the point that triggers the kill
+ * @param step the step number, starting at 1, if the moment is a step
+ * @param lag the delay after that moment; with zero, the process gets no further
  */
 record Death(Victim victim, Moment moment, int step, Duration lag) {
 
@@ -16,19 +18,19 @@ record Death(Victim victim, Moment moment, int step, Duration lag) {
             List.of(Moment.WORK_DONE, Moment.OUTCOME_KNOWN, Moment.TOLD, Moment.OBEYED);
     private static final List<Moment> OF_CONVERSATIONS =
             List.of(Moment.WORK_DONE, Moment.ASKED_TO_PREPARE, Moment.PREPARED, Moment.TOLD, Moment.OBEYED);
-    /** Random's first draws are nearly the same for seeds that are near each other. */
+    /** Spreads the seeds, because the first values of {@link Random} are nearly equal for adjacent seeds. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
     private static final int LONGEST_LAG_MICROS = 20_000;
 
-    /** Who. */
+    /** The role of the process to kill. */
     enum Victim {
         INITIATOR,
         PARTICIPANT,
         LEADER
     }
 
-    /** The one that belongs to a plan: the same plan, the same death. */
+    /** Derives the kill from a plan, deterministically. */
     static Death in(Plan plan) {
         Random random = new Random(plan.seed() * SPREAD);
         Victim victim = Victim.values()[Math.floorMod(plan.seed(), Victim.values().length)];
@@ -40,7 +42,7 @@ record Death(Victim victim, Moment moment, int step, Duration lag) {
         return new Death(victim, moment, step, Duration.ofNanos(lag * 1_000));
     }
 
-    /** For people. */
+    /** Returns a readable description. */
     String told() {
         return victim + " dies " + (lag.isZero() ? "" : lag.toNanos() / 1_000 + " µs after ")
                 + (moment == Moment.STEP ? "at step " + step : "at " + moment);

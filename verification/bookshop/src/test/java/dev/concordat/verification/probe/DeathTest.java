@@ -18,26 +18,26 @@ class DeathTest {
             .toList();
 
     @Test
-    void aPlanHasAlwaysTheSame() {
+    void samePlanYieldsTheSameKill() {
         assertThat(PLANS).allSatisfy(plan -> assertThat(Death.in(plan)).isEqualTo(Death.in(plan)));
     }
 
     @Test
-    void everybodyDiesAtEveryMoment() {
+    void everyVictimIsKilledAtEveryApplicableMoment() {
         Map<Victim, Set<Moment>> moments = new EnumMap<>(Victim.class);
         PLANS.stream().map(Death::in).forEach(death -> moments.computeIfAbsent(
                         death.victim(), victim -> EnumSet.noneOf(Moment.class))
                 .add(death.moment()));
 
         assertThat(moments).containsOnlyKeys(Victim.values());
-        // Who began it prepares its own branches without being asked.
+        // The initiator prepares its own branches without a prepare order.
         assertThat(moments.remove(Victim.INITIATOR))
                 .containsExactly(Moment.STEP, Moment.WORK_DONE, Moment.OUTCOME_KNOWN, Moment.TOLD, Moment.OBEYED);
         assertThat(moments.values()).allSatisfy(seen -> assertThat(seen).containsExactly(Moment.values()));
     }
 
     @Test
-    void theSixKillsOfABuildAreTwoOfEach() {
+    void sixKillsOfADefaultRunHitEachVictimTwice() {
         assertThat(PLANS.stream()
                         .filter(plan -> plan.seed() % 4 == 0)
                         .limit(6)

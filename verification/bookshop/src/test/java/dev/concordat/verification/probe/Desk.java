@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes down what the processes of the probe say before they go on, so that nothing of it is lost with them, and says
- * when one has come to its end. Thread-safe.
+ * A server that records the events of the probe's processes and triggers the planned kills. A process continues only
+ * after its event is recorded, so a kill loses no event. Thread-safe.
  */
 final class Desk implements AutoCloseable {
 
@@ -33,7 +33,12 @@ final class Desk implements AutoCloseable {
     private final Map<String, Death> deaths = new ConcurrentHashMap<>();
     private final Map<String, Integer> speaking = new ConcurrentHashMap<>();
 
-    /** @param kill ends a process at once, or who leads ({@link Doom#LEADER}), and says whether there was one to be ended */
+    /**
+     * Starts the server.
+     *
+     * @param kill immediately kills the named process or the leader ({@link Doom#LEADER}), and returns whether there
+     *     was one to kill
+     */
     Desk(Predicate<String> kill) {
         this.kill = kill;
         try {
@@ -48,7 +53,11 @@ final class Desk implements AutoCloseable {
         return socket.getLocalPort();
     }
 
-    /** @param doom whether somebody dies in it */
+    /**
+     * Starts recording a run.
+     *
+     * @param doom the kill planned for the run, or null for none
+     */
     void begin(Journal journal, @Nullable Doom doom) {
         journals.put(journal.run(), journal);
         if (doom != null) {
@@ -56,7 +65,7 @@ final class Desk implements AutoCloseable {
         }
     }
 
-    /** Whoever still speaks of it is refused; the death that came of it, if any. */
+    /** Stops recording a run and rejects its later events. Returns the kill that happened in it, if any. */
     @Nullable
     Death end(Journal journal) {
         journals.remove(journal.run());
@@ -64,7 +73,7 @@ final class Desk implements AutoCloseable {
         return deaths.remove(journal.run());
     }
 
-    /** Whether all that this process had sent has been read; only for one that was killed. */
+    /** Whether all messages of the process have been read. Meaningful only after the process has exited. */
     boolean hasHeardAllOf(String process) {
         return speaking.getOrDefault(process, 0) == 0;
     }
@@ -97,7 +106,7 @@ final class Desk implements AutoCloseable {
                 out.flush();
             }
         } catch (EOFException | SocketException killed) {
-            // So ends every process here.
+            // The normal end of a connection: the process was killed.
         } catch (IOException | ClassNotFoundException e) {
             LOG.error("a word of {} was lost", process, e);
         } finally {

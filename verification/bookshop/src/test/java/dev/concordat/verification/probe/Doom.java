@@ -3,10 +3,10 @@ package dev.concordat.verification.probe;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Watches a run for the moment at which somebody is to die. Thread-safe. */
+/** Watches a run for the moment of its planned kill. Thread-safe. */
 final class Doom {
 
-    /** Who leads the coordinators at that time. */
+    /** The victim name that stands for the current coordinator leader. */
     static final String LEADER = "leader";
 
     private final Death death;
@@ -15,7 +15,11 @@ final class Doom {
     private @Nullable String helper;
     private boolean done;
 
-    /** @param initiator the process that begins the run */
+    /**
+     * Creates the trigger for one run.
+     *
+     * @param initiator the process that begins the run
+     */
     Doom(Death death, String initiator) {
         this.death = death;
         this.initiator = initiator;
@@ -25,7 +29,7 @@ final class Doom {
         return death;
     }
 
-    /** Somebody has come so far; says once, who dies of it. */
+    /** Reports that a process has reached a moment. Returns the process to kill, at most once. */
     synchronized Optional<String> reached(Moment moment, String process) {
         boolean ours = process.equals(initiator);
         if (moment == Moment.STEP && !ours) {
@@ -56,7 +60,7 @@ final class Doom {
         if (there && moment == Moment.STEP) {
             steps++;
         }
-        // Who has drawn more steps than there are dies after the last one.
+        // If the planned step is beyond the last one, the kill happens after the last step.
         return there && (steps >= death.step() || moment == Moment.WORK_DONE);
     }
 }

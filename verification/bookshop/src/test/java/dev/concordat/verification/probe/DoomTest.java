@@ -30,7 +30,7 @@ class DoomTest {
     }
 
     @Test
-    void whoIsCalledByTheCoordinatorDiesOfIt() {
+    void killsTheParticipantThatReceivesTheOrder() {
         Doom doom = doom(Victim.PARTICIPANT, Moment.TOLD, 1);
 
         assertThat(doom.reached(Moment.TOLD, SHOP)).isEmpty();
@@ -39,7 +39,7 @@ class DoomTest {
     }
 
     @Test
-    void theLeaderDiesAtAnybodysStep() {
+    void killsTheLeaderAtAStepOfAnyProcess() {
         Doom doom = doom(Victim.LEADER, Moment.STEP, 2);
 
         assertThat(doom.reached(Moment.STEP, SHOP)).isEmpty();
@@ -47,7 +47,7 @@ class DoomTest {
     }
 
     @Test
-    void whoHasMoreStepsThanThereAreDiesAfterTheLast() {
+    void killsAfterTheLastStepIfThePlannedStepIsNeverReached() {
         Doom doom = doom(Victim.INITIATOR, Moment.STEP, 100);
 
         assertThat(doom.reached(Moment.STEP, SHOP)).isEmpty();
@@ -55,7 +55,7 @@ class DoomTest {
     }
 
     @Test
-    void nobodyDiesTwice() {
+    void killsAtMostOnce() {
         Doom doom = doom(Victim.INITIATOR, Moment.STEP, 1);
 
         assertThat(doom.reached(Moment.STEP, SHOP)).contains(SHOP);

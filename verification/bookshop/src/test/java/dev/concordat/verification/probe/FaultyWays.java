@@ -17,15 +17,15 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Executors;
 
-/** A proxy that spoils calls in the way that their address says. Thread-safe. */
+/** A proxy that injects the fault named in a call's URL. Thread-safe. */
 final class FaultyWays implements AutoCloseable {
 
     private static final Set<String> HOP_BY_HOP =
             Set.of("connection", "content-length", "expect", "host", "transfer-encoding", "upgrade", "http2-settings");
-    /** Of a request whose answer nobody will get. */
+    /** The header that marks a request whose response will be discarded. */
     static final String IN_VAIN = "X-Probe-In-Vain";
 
-    /** Ports for the services of other processes, as system properties. */
+    /** The system properties that pass the ports to services in other processes. */
     static final String PORT_PROPERTY = "probe.ways.port";
 
     static final String NOBODY_PROPERTY = "probe.ways.nobody";
@@ -53,7 +53,7 @@ final class FaultyWays implements AutoCloseable {
         return given == null ? Ports.free() : given;
     }
 
-    /** What stands before the path of a call to the service with that base URL. */
+    /** Returns the base URL for calling the service with the given fault. */
     static URI base(Way way, URI service) {
         return switch (way) {
             case DIRECT -> service;
@@ -86,7 +86,7 @@ final class FaultyWays implements AutoCloseable {
                 case DIRECT, UNREACHABLE -> throw new IllegalArgumentException("does not lead here: " + way);
             }
         } catch (IOException e) {
-            // The service behind gave no answer: nor do we.
+            // The target service did not respond, so the proxy does not respond either.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

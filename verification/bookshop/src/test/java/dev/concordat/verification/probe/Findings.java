@@ -4,11 +4,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What stands in the databases and at the coordinator once all has come to rest.
+ * The state of the databases and the coordinator after a run has settled.
  *
- * @param rows for each mark, where it stands, once for each row
- * @param prepared names of transactions that are still prepared
- * @param decisions by transaction; one that is missing was never decided
+ * @param rows the location of each row, by mark
+ * @param prepared the names of transactions that are still prepared
+ * @param decisions the decisions by transaction; a missing transaction was never decided
  */
 record Findings(Map<String, List<History.Place>> rows, List<String> prepared, Map<String, Decision> decisions) {
     Findings {
@@ -17,7 +17,7 @@ record Findings(Map<String, List<History.Place>> rows, List<String> prepared, Ma
         decisions = Map.copyOf(decisions);
     }
 
-    /** What the coordinators decided. */
+    /** The coordinators' decision. */
     enum Decision {
         COMMITTED,
         ABORTED

@@ -13,10 +13,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Processes of which each is started again at once when it was killed. Thread-safe. */
+/** A set of processes, each of which is restarted immediately after it is killed. Thread-safe. */
 final class Fleet implements AutoCloseable {
 
-    /** A start takes a while beside all others. */
+    /** The startup limit, which is long because all the other processes share the machine. */
     static final Duration START = Duration.ofMinutes(10);
 
     private final List<JavaProcess> processes = new CopyOnWriteArrayList<>();
@@ -25,7 +25,7 @@ final class Fleet implements AutoCloseable {
     private final List<Throwable> failures = new CopyOnWriteArrayList<>();
     private final ExecutorService starts = Executors.newVirtualThreadPerTaskExecutor();
 
-    /** Starts them all together, without waiting. */
+    /** Starts the processes in parallel, without waiting. */
     void start(Collection<JavaProcess> more) {
         processes.addAll(more);
         more.forEach(this::start);
@@ -43,7 +43,7 @@ final class Fleet implements AutoCloseable {
         });
     }
 
-    /** Longer than others wait: the machine is busy with all the rest. */
+    /** Waits for readiness with a longer limit than usual, because the machine is busy with the other processes. */
     static void awaitReady(JavaProcess process) {
         await().atMost(START).pollInterval(Duration.ofMillis(200)).until(() -> process.isReady() || !process.isAlive());
         if (!process.isAlive()) {
@@ -51,7 +51,7 @@ final class Fleet implements AutoCloseable {
         }
     }
 
-    /** As {@code kill -9}; it is started again at once. Says no if it was dead, or coming back, already. */
+    /** Kills the process with SIGKILL and restarts it. Returns false if it was already down or restarting. */
     synchronized boolean kill(JavaProcess process) {
         if (!ready.remove(process)) {
             return false;
@@ -62,12 +62,12 @@ final class Fleet implements AutoCloseable {
         return true;
     }
 
-    /** Of this life of it. */
+    /** Returns the name of the process's current incarnation. */
     static String name(JavaProcess process) {
         return ProbeService.name(process.name(), process.pid());
     }
 
-    /** All lives that were ended. */
+    /** Returns the names of all killed incarnations. */
     Set<String> dead() {
         return dead;
     }
@@ -80,7 +80,7 @@ final class Fleet implements AutoCloseable {
         return ready.size() == processes.size();
     }
 
-    /** Waits until all are up; whoever does not come back is a fault. */
+    /** Waits until all processes are ready, and fails if one does not restart. */
     void awaitWhole() {
         await().atMost(START).pollInterval(Duration.ofMillis(20)).until(() -> isWhole() || !failures.isEmpty());
         assertThat(failures).isEmpty();

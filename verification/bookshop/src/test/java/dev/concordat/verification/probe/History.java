@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What one run says of itself.
+ * The events that one run recorded.
  *
- * @param writes all that were tried, by their marks
- * @param ended whether a unit, by number, ended well; one that is missing had not ended
- * @param cut units that had not ended when their process was killed
- * @param scopes the global transactions in it, by the numbers of their units
+ * @param writes all attempted writes, identified by their marks
+ * @param units all units that were opened
+ * @param ended whether each unit succeeded, by number; a missing unit had not ended
+ * @param cut the units that had not ended when their process was killed
+ * @param scopes the run's global transactions, by unit number
  */
 record History(
         List<Write> writes,
@@ -27,20 +28,20 @@ record History(
         scopes = Map.copyOf(scopes);
     }
 
-    /** A row, and where it belongs. */
+    /** A written row, with its unit and its database. */
     record Write(String mark, Unit unit, Place place) {}
 
     /** A database of a service. */
     record Place(Step.Service service, Step.Store store) implements Serializable {}
 
-    /** A global transaction as who began it saw it. */
+    /** A global transaction as seen by its initiator. */
     record GlobalScope(String transaction, View view) {}
 
-    /** What the one who began a global transaction was told. */
+    /** The outcome that the initiator of a global transaction observed. */
     enum View {
-        /** It returned. */
+        /** The transactional method returned normally. */
         RETURNED,
-        /** It failed, for whatever reason, and nothing says that it might be committed. */
+        /** The method failed, for any reason, with no indication that the transaction might have committed. */
         FAILED,
         /** The outcome is unknown. */
         UNKNOWN

@@ -19,7 +19,7 @@ import org.springframework.beans.factory.annotation.Value;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionStatus;
 
-/** Does the steps of a plan in this service, and takes down what came of each. */
+/** Executes the steps of a plan in this service and records the result of each. */
 @Component
 class Interpreter {
 
@@ -48,7 +48,7 @@ class Interpreter {
         this.scopes = scopes;
     }
 
-    /** The whole plan, as the one who begins it. */
+    /** Runs the whole plan as its initiator. */
     void run(Plan plan, Notes notes) {
         global(null, scopeOf(plan), plan.steps(), plan.end() == End.THROW, notes);
     }
@@ -105,7 +105,7 @@ class Interpreter {
     }
 
     private void inThread(Step step, Unit unit, Notes notes) {
-        // Open until the thread is through, so that nobody judges before.
+        // The unit stays open until the thread finishes, so that the run is not verified earlier.
         Unit thread = notes.open(unit, Unit.Kind.CALL, "thread");
         try {
             run(step, thread, notes);
@@ -135,7 +135,7 @@ class Interpreter {
         return notes.write(unit, new Place(self, write.store()));
     }
 
-    /** Where no global transaction owns it, an application may end its transaction as it likes. */
+    /** Replaces a raw COMMIT outside a global transaction, where an application may end its transaction in any way. */
     private static Means meansIn(Unit around, Means means) {
         return means == Means.RAW_COMMIT && isIndependent(around) ? Means.JDBC : means;
     }
@@ -169,7 +169,7 @@ class Interpreter {
             case THROW -> throw new PlannedException("end of a local transaction");
             case ROLLBACK_ONLY -> status.setRollbackOnly();
             case SWALLOWED_ERROR -> {
-                // Where nobody asks it to prepare, the database rolls back and says nothing.
+                // Without a prepare, the database would roll back silently.
                 if (!isIndependent(unit)) {
                     writes.failUnseen(local.store());
                 }
@@ -201,7 +201,7 @@ class Interpreter {
         retries.run(() -> run(attempts.getAndIncrement() == 0 ? failing(again.step()) : again.step(), unit, notes));
     }
 
-    /** Fails once, whatever else it does. */
+    /** Returns a variant of the step that always fails, for the first attempt. */
     private static Step failing(Step step) {
         return switch (step) {
             case Step.Local local -> new Step.Local(local.store(), local.border(), local.steps(), End.THROW, false);

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps what happens in one run, in all of its services. Thread-safe. */
+/** Records the events of one run across all its services. Thread-safe. */
 final class Journal implements Notes {
 
     private final String run;
@@ -25,7 +25,11 @@ final class Journal implements Notes {
     private final List<String> events = new ArrayList<>();
     private final Map<Integer, String> processes = new HashMap<>();
 
-    /** @param urls the base URL of each service */
+    /**
+     * Creates an empty journal.
+     *
+     * @param urls the base URL of each service
+     */
     Journal(String run, Function<Step.Service, URI> urls) {
         this.run = run;
         this.urls = urls;
@@ -94,34 +98,38 @@ final class Journal implements Notes {
 
     @Override
     public void reached(Moment moment) {
-        // Nobody waits for it.
+        // Moments matter only for planned kills, which this class does not trigger.
     }
 
-    /** Begins something that ends with that process, if not before. */
+    /** Opens a unit that ends, at the latest, when the given process dies. */
     synchronized Unit open(@Nullable Unit parent, Unit.Kind kind, String what, String process) {
         Unit unit = open(parent, kind, what);
         processes.put(unit.number(), process);
         return unit;
     }
 
-    /** The same for a call, by its caller. */
+    /** Opens a call that ends, at the latest, when the calling process dies. */
     synchronized Unit call(Unit parent, Step.Call call, String process) {
         Unit unit = call(parent, call);
         processes.put(unit.number(), process);
         return unit;
     }
 
-    /** Whether all that began has ended, or was cut off with one of those processes. */
+    /** Whether every unit has ended or belonged to one of the dead processes. */
     synchronized boolean isOver(Set<String> dead) {
         return ended.size() + cut(dead).size() == units.size();
     }
 
-    /** Where no process was killed. */
+    /** Returns the history of a run in which no process was killed. */
     synchronized History history() {
         return history(Set.of());
     }
 
-    /** @param dead processes that were killed */
+    /**
+     * Returns the history of the run.
+     *
+     * @param dead the processes that were killed
+     */
     synchronized History history(Set<String> dead) {
         return new History(writes, units, ended, cut(dead), scopes);
     }
@@ -133,7 +141,7 @@ final class Journal implements Notes {
                 .collect(Collectors.toSet());
     }
 
-    /** The global transactions that are known to have begun. */
+    /** Returns the global transactions that are known to have begun. */
     synchronized List<String> transactions() {
         return scopes.values().stream()
                 .map(GlobalScope::transaction)
@@ -141,7 +149,7 @@ final class Journal implements Notes {
                 .toList();
     }
 
-    /** What failed, in order, for people. */
+    /** Returns readable descriptions of the failures, in order. */
     synchronized List<String> events() {
         return List.copyOf(events);
     }

@@ -14,14 +14,19 @@ import java.util.function.Supplier;
 import org.awaitility.core.ConditionTimeoutException;
 
 /**
- * Waits until some runs have come to rest, and lets the oracle judge each.
+ * Waits until a batch of runs has settled, and verifies each with the {@link Oracle}.
  *
- * @param dead processes that were killed and will not be heard of any more
+ * @param bed the services under test
+ * @param dead the killed processes, from which no more events can arrive
  * @param rest how long a branch may stay prepared or open
  */
 record Judging(Bed bed, Supplier<Set<String>> dead, Duration rest) {
 
-    /** @param calm whether plans without faults must be committed, as nothing is killed */
+    /**
+     * Verifies the runs.
+     *
+     * @param calm whether plans without faults must commit, because no process is killed
+     */
     List<Probe.Run> judge(List<Plan> plans, List<Journal> journals, boolean calm) {
         List<String> open = openAtRest(journals);
         Map<String, Map<String, List<Place>>> rows =

@@ -37,15 +37,15 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Two instances of each service and three coordinators, as processes. Thread-safe. */
+/** The test bed for kills: two instances of each service and three coordinators, all as processes. Thread-safe. */
 final class KillsBed implements Bed, AutoCloseable {
 
     private static final int INSTANCES = 2;
     private static final int COORDINATORS = 3;
     private static final Path LOGS = Path.of("target/kills-logs");
-    /** Of all coordinators together: an election on a busy machine, and a start. */
+    /** How long all coordinators may be unavailable: an election on a busy machine, plus a restart. */
     private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
-    /** Longest run: two calls with lost answers, one inside the other, and what follows. */
+    /** The limit for a run, enough for two nested calls with lost responses and the remaining steps. */
     private static final Duration LONGEST_RUN = Duration.ofMinutes(2);
 
     private final Site site = Site.shared();
@@ -95,7 +95,7 @@ final class KillsBed implements Bed, AutoCloseable {
         fleet.awaitWhole();
     }
 
-    /** A JVM that ends in order leaves its classes for those after it, which start in half of the time then. */
+    /** Creates the class data sharing archive with one graceful shutdown. It halves the startup time of later JVMs. */
     private static void prepareStarts(JavaProcess service) {
         service.start();
         Fleet.awaitReady(service);
@@ -142,17 +142,17 @@ final class KillsBed implements Bed, AutoCloseable {
         return desk;
     }
 
-    /** The processes that were killed, and whose last words were read. */
+    /** Returns the killed processes whose messages have all been read. */
     Set<String> gone() {
         return fleet.dead().stream().filter(desk::hasHeardAllOf).collect(Collectors.toSet());
     }
 
-    /** Where an instance of the service listens, each in turn. */
+    /** Returns the URL of a ready instance of the service, round-robin. */
     URI url(Service service) {
         return ready(service).url();
     }
 
-    /** An instance at which plans begin, each in turn. */
+    /** Returns a ready instance that can begin plans, round-robin. */
     JavaProcess initiator() {
         return ready(Service.SHOP);
     }
@@ -171,7 +171,7 @@ final class KillsBed implements Bed, AutoCloseable {
                 .orElseThrow();
     }
 
-    /** Has the plan of that seed done there; returns when it is over, or that process is. */
+    /** Runs the plan with the given seed at the initiator. Returns when the plan ends or the initiator is killed. */
     void run(Journal journal, long seed, JavaProcess initiator) {
         String name = Fleet.name(initiator);
         URI address = initiator.url().resolve("/begin/" + journal.run() + "/" + seed);
@@ -222,7 +222,7 @@ final class KillsBed implements Bed, AutoCloseable {
         return open;
     }
 
-    /** Of all that ever ran. */
+    /** Returns the prepared and held transactions of all runs. */
     List<String> open() {
         List<String> open = new ArrayList<>(site.prepared());
         open.addAll(site.held());
@@ -243,7 +243,10 @@ final class KillsBed implements Bed, AutoCloseable {
         };
     }
 
-    /** As any coordinator tells it; empty if they know nothing of it. While nobody leads, nobody tells. */
+    /**
+     * Returns the status from any coordinator, or an empty string for an unknown transaction. Waits while there is no
+     * leader.
+     */
     private String status(String transaction) {
         return await().atMost(LONGEST_SILENCE)
                 .pollInterval(Duration.ofMillis(200))

@@ -12,10 +12,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Runs plans in processes, kills some of these, and lets the oracle judge while others run. */
+/** Runs plans in separate processes and kills some of them. Finished runs are verified while others continue. */
 final class KillsProbe implements AutoCloseable {
 
-    /** Plans that run at the same time. */
+    /** The number of plans that run concurrently. */
     static final int AT_ONCE = Integer.getInteger("probe.at-once", 4);
 
     private final KillsBed bed;
@@ -30,14 +30,18 @@ final class KillsProbe implements AutoCloseable {
     }
 
     /**
-     * What came of plans that ran at once.
+     * The results of one batch of plans.
      *
-     * @param deaths that came of their plans
-     * @param spared plans in which somebody was to die who never came to that moment
+     * @param runs the verified runs
+     * @param deaths the kills that happened
+     * @param spared the number of plans whose planned kill was never reached
      */
     record Outcome(List<Probe.Run> runs, List<Death> deaths, int spared) {}
 
-    /** Runs them, in those that are named deadly somebody dies; the future is there when all has come to rest and was judged. */
+    /**
+     * Runs the plans, with a kill in each of the {@code deadly} ones. The future completes when all runs have settled
+     * and are verified.
+     */
     Future<Outcome> run(List<Plan> plans, List<Plan> deadly) {
         List<Journal> journals = new ArrayList<>();
         List<Future<?>> begun = new ArrayList<>();
@@ -48,7 +52,7 @@ final class KillsProbe implements AutoCloseable {
         }
         begun.forEach(KillsProbe::ended);
         return judges.submit(() -> {
-            // Somebody may be away, or just back, at any time: no plan is sure to be committed in its time.
+            // Any process may be down or just restarted, so no plan is guaranteed to commit before its timeout.
             List<Probe.Run> judged = judging.judge(plans, journals, false);
             List<Death> deaths = journals.stream()
                     .flatMap(journal -> Optional.ofNullable(bed.desk().end(journal)).stream())

@@ -9,20 +9,24 @@ import java.net.Socket;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
-/** From a process of the probe to its desk. Thread-safe. */
+/** The client with which a probe process reports to the {@link Desk}. Thread-safe. */
 final class Line {
 
     private final int port;
     private final String process;
     private final ConcurrentLinkedQueue<Connection> idle = new ConcurrentLinkedQueue<>();
 
-    /** @param process who speaks */
+    /**
+     * Creates a client that connects on demand.
+     *
+     * @param process the name of the reporting process
+     */
     Line(int port, String process) {
         this.port = port;
         this.process = process;
     }
 
-    /** Says it, and waits for the answer: what is not taken down does not happen. */
+    /** Sends the message and waits for the response, so that nothing happens before it is recorded. */
     @Nullable
     Object say(Word word) {
         try {
@@ -47,7 +51,7 @@ final class Line {
         }
     }
 
-    /** Used by one thread at a time. */
+    /** A connection, used by one thread at a time. */
     private static final class Connection {
         private final Socket socket;
         private final ObjectOutputStream out;
@@ -59,7 +63,7 @@ final class Line {
             this.out = new ObjectOutputStream(socket.getOutputStream());
         }
 
-        /** Its header comes with the first answer. */
+        /** Opens the input stream lazily, because its header arrives only with the first response. */
         ObjectInputStream in() throws IOException {
             ObjectInputStream opened = in;
             if (opened == null) {

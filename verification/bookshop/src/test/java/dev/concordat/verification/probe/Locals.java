@@ -13,7 +13,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Local transactions of every kind, in every database. */
+/** Runs local transactions with any propagation in any of the databases. */
 @Component
 class Locals {
 
@@ -39,7 +39,7 @@ class Locals {
         inside(store, () -> template.executeWithoutResult(work));
     }
 
-    /** For the tenant whose database it is, if it is a tenant's. */
+    /** Runs the work with the store's tenant set, if the store belongs to a tenant. */
     static void inside(Store store, Runnable work) {
         switch (store) {
             case DEFAULT, SECOND -> work.run();

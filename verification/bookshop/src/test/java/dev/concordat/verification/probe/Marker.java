@@ -6,7 +6,7 @@ import jakarta.persistence.GenerationType;
 import jakarta.persistence.Id;
 import org.jspecify.annotations.Nullable;
 
-/** A row of a run, as an entity. */
+/** The JPA entity for a row that a run writes. */
 @Entity
 class Marker {
 

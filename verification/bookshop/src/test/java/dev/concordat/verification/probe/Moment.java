@@ -1,20 +1,20 @@
 package dev.concordat.verification.probe;
 
-/** Where a process may die. */
+/** A point at which a process may be killed. */
 enum Moment {
-    /** Something begins or ends in a plan, or a row is about to be written. */
+    /** A unit of the plan begins or ends, or a row is about to be written. */
     STEP(false),
-    /** The work of a global transaction is done; what follows is its commit. */
+    /** The work of a global transaction is done, and its commit is next. */
     WORK_DONE(false),
-    /** Who began the whole knows how it ended. */
+    /** The initiator of the outermost transaction knows the outcome. */
     OUTCOME_KNOWN(false),
-    /** A participant is asked to prepare, and has not begun to. */
+    /** A participant has received a prepare order and has not started executing it. */
     ASKED_TO_PREPARE(true),
-    /** A participant has prepared, and has not answered. */
+    /** A participant has prepared and has not responded. */
     PREPARED(true),
-    /** A participant is told the outcome, and has not obeyed. */
+    /** A participant has received the decision and has not executed it. */
     TOLD(true),
-    /** A participant has obeyed, and has not answered. */
+    /** A participant has executed the decision and has not responded. */
     OBEYED(true);
 
     private final boolean callback;
@@ -23,7 +23,7 @@ enum Moment {
         this.callback = callback;
     }
 
-    /** Whether coordinators call a participant at that time. */
+    /** Whether this moment occurs while a participant handles a coordinator's order. */
     boolean isCallback() {
         return callback;
     }

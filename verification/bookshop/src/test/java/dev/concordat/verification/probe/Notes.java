@@ -5,44 +5,44 @@ import dev.concordat.verification.probe.History.View;
 import java.net.URI;
 import org.jspecify.annotations.Nullable;
 
-/** Where a service takes down what happens in a run. Thread-safe. */
+/** The interface through which a service records the events of a run. Thread-safe. */
 interface Notes {
 
-    /** Name of the run. */
+    /** Returns the name of the run. */
     String run();
 
-    /** Something begins. */
+    /** Records the start of a unit. */
     Unit open(@Nullable Unit parent, Unit.Kind kind, String what);
 
-    /** A call begins; the callee finds it under the number of its unit. */
+    /** Records the start of a call, which the callee retrieves by its unit number. */
     Unit call(Unit parent, Step.Call call);
 
-    /** The unit of that number. */
+    /** Returns the unit with the given number. */
     Unit unit(int number);
 
-    /** What the callee of that unit does. */
+    /** Returns the call that the callee of the given unit must execute. */
     Step.Call callOf(int number);
 
-    /** It ended well. */
+    /** Records that the unit succeeded. */
     void ended(Unit unit);
 
-    /** It failed. */
+    /** Records that the unit failed. */
     void failed(Unit unit, String why);
 
-    /** It failed. */
+    /** Records that the unit failed with an exception. */
     default void failed(Unit unit, Throwable why) {
         failed(unit, why.toString());
     }
 
-    /** What is known of a global transaction by who began it. */
+    /** Records the initiator's view of a global transaction. */
     void scope(Unit unit, String transaction, View view);
 
-    /** The mark of a row that is about to be written. */
+    /** Records a row that is about to be written, and returns its mark. */
     String write(Unit unit, Place place);
 
-    /** The base URL of an instance of that service. */
+    /** Returns the base URL of an instance of the service. */
     URI url(Step.Service service);
 
-    /** The run has come so far. */
+    /** Reports that the run has reached a moment. */
     void reached(Moment moment);
 }

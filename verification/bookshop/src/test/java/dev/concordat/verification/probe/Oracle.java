@@ -13,7 +13,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Says what is wrong with a run: a row without its decision, or one that a decision is owed. Pure. */
+/**
+ * Finds the atomicity violations of a run: rows that exist against the decision, and rows that the decision requires
+ * but are missing. Pure.
+ */
 final class Oracle {
 
     private final History history;
@@ -25,9 +28,9 @@ final class Oracle {
     }
 
     /**
-     * What is wrong, for people; empty if nothing is.
+     * Returns readable descriptions of the violations, or an empty list.
      *
-     * @param mustCommit whether nothing in the plan keeps it from being committed
+     * @param mustCommit whether the plan contains nothing that could prevent its commit
      */
     static List<String> judge(History history, Findings findings, boolean mustCommit) {
         return new Oracle(history, findings).violations(mustCommit);
@@ -59,8 +62,8 @@ final class Oracle {
     }
 
     /**
-     * The outermost local transaction, which no global one owns, of whose end nobody was told: its process was killed
-     * then.
+     * Finds the outermost local transaction, outside any global one, whose outcome was not recorded because its process
+     * was killed.
      */
     private Optional<Unit> cutOff(Unit innermost) {
         Belonging belonging = Belonging.of(innermost);
@@ -72,7 +75,7 @@ final class Oracle {
                 : Optional.empty();
     }
 
-    /** All of them are there, or none. */
+    /** Checks that either all of the rows exist or none does. */
     private void checkTogether(List<History.Write> writes, List<String> wrong) {
         boolean any = writes.stream().anyMatch(write -> findings.rows().containsKey(write.mark()));
         writes.forEach(write -> check(write, any, wrong));
@@ -113,8 +116,7 @@ final class Oracle {
 
     private void check(int number, GlobalScope scope, boolean mustCommit, List<String> wrong) {
         Decision decision = findings.decisions().get(scope.transaction());
-        // Where only calls that failed had prepared anything, their branches are told of an abort, and nothing is
-        // missing.
+        // If only failed calls had prepared branches, these receive an abort, and no row is missing.
         if (scope.view() == View.RETURNED && decision == Decision.ABORTED && owesAnything(number)) {
             wrong.add("returned, but is aborted: " + scope.transaction());
         }
@@ -130,7 +132,7 @@ final class Oracle {
         }
     }
 
-    /** Whether a write would be there, had this scope been committed. */
+    /** Whether a commit of this scope would leave any row. */
     private boolean owesAnything(int scope) {
         return history.writes().stream().anyMatch(write -> joins(write.unit(), scope));
     }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** The teeth of the probe: a wrong history is noticed, and a right one is not. */
+/** Negative controls for the probe: the oracle must reject wrong histories and accept correct ones. */
 class OracleTest {
 
     private static final Place SHOP = new Place(Service.SHOP, Store.DEFAULT);
@@ -44,33 +44,33 @@ class OracleTest {
     class Committed {
 
         @Test
-        void isRightIfEachRowIsThereOnce() {
+        void acceptsEachRowExactlyOnce() {
             rows.put(mark, List.of(SHOP));
 
             assertThat(judged(COMMITTED)).isEmpty();
         }
 
         @Test
-        void aLostWriteIsNoticed() {
+        void detectsLostWrite() {
             assertThat(judged(COMMITTED)).singleElement().asString().startsWith("lost: r-0");
         }
 
         @Test
-        void aDoubledWriteIsNoticed() {
+        void detectsDuplicateWrite() {
             rows.put(mark, List.of(SHOP, SHOP));
 
             assertThat(judged(COMMITTED)).singleElement().asString().startsWith("there 2 times: r-0");
         }
 
         @Test
-        void aRowInAnotherDatabaseIsNoticed() {
+        void detectsRowInTheWrongDatabase() {
             rows.put(mark, List.of(WAREHOUSE));
 
             assertThat(judged(COMMITTED)).singleElement().asString().startsWith("in another database");
         }
 
         @Test
-        void aRowThatNobodyWroteIsNoticed() {
+        void detectsRowWithoutRecordedWrite() {
             rows.put(mark, List.of(SHOP));
             rows.put("r-77", List.of(SHOP));
 
@@ -78,7 +78,7 @@ class OracleTest {
         }
 
         @Test
-        void whatAFailedLocalTransactionLeftIsNoticed() {
+        void detectsRowOfFailedLocalTransaction() {
             journal.failed(local, new IllegalStateException());
             rows.put(mark, List.of(SHOP));
 
@@ -86,7 +86,7 @@ class OracleTest {
         }
 
         @Test
-        void whatAFailedCallLeftIsNoticed() {
+        void detectsRowOfFailedCall() {
             rows.put(mark, List.of(SHOP));
             Unit call = journal.open(global, Kind.CALL, "call");
             Unit remote = journal.open(call, Kind.LOCAL, "local of the callee");
@@ -99,7 +99,7 @@ class OracleTest {
         }
 
         @Test
-        void whatACallDidIsOwedAlthoughTheLocalTransactionAroundItFailed() {
+        void requiresRowsOfACallInsideAFailedLocalTransaction() {
             rows.put(mark, List.of(SHOP));
             Unit around = journal.open(global, Kind.LOCAL, "around");
             Unit call = journal.open(around, Kind.CALL, "call");
@@ -113,7 +113,7 @@ class OracleTest {
         }
 
         @Test
-        void aCallerWhoWasToldOfAFailureIsNoticed() {
+        void detectsFailureReportedToTheCaller() {
             rows.put(mark, List.of(SHOP));
             journal.scope(global, TX, View.FAILED);
 
@@ -121,7 +121,7 @@ class OracleTest {
         }
 
         @Test
-        void aCallerWhoKnowsNothingIsRight() {
+        void acceptsUnknownOutcomeAtTheCaller() {
             rows.put(mark, List.of(SHOP));
             journal.scope(global, TX, View.UNKNOWN);
 
@@ -155,26 +155,26 @@ class OracleTest {
         }
 
         @Test
-        void isRightIfNothingIsThere() {
+        void acceptsAbsenceOfRows() {
             assertThat(judged(ABORTED)).isEmpty();
         }
 
         @Test
-        void aRowIsNoticed() {
+        void detectsLeftoverRow() {
             rows.put(mark, List.of(SHOP));
 
             assertThat(judged(ABORTED)).singleElement().asString().startsWith("left behind: r-0");
         }
 
         @Test
-        void aCallerWhoWasToldOfSuccessIsNoticed() {
+        void detectsSuccessReportedToTheCaller() {
             journal.scope(global, TX, View.RETURNED);
 
             assertThat(judged(ABORTED)).containsExactly("returned, but is aborted: " + TX);
         }
 
         @Test
-        void aCallerWhoWasToldOfSuccessIsRightIfNothingWasLeftToCommit() {
+        void acceptsReportedSuccessIfNothingWasLeftToCommit() {
             journal.failed(local, new IllegalStateException());
             journal.scope(global, TX, View.RETURNED);
 
@@ -182,7 +182,7 @@ class OracleTest {
         }
 
         @Test
-        void aPlanThatNothingKeptFromBeingCommittedIsNoticed() {
+        void detectsAbortOfAFaultFreePlan() {
             assertThat(Oracle.judge(journal.history(), new Findings(rows, List.of(), ABORTED), true))
                     .singleElement()
                     .asString()
@@ -190,7 +190,7 @@ class OracleTest {
         }
 
         @Test
-        void anIndependentTransactionIsOwedNevertheless() {
+        void requiresRowsOfAnIndependentLocalTransaction() {
             Unit independent = journal.open(local, Kind.LOCAL_NEW, "audit");
             journal.write(independent, SHOP);
             journal.ended(independent);
@@ -199,7 +199,7 @@ class OracleTest {
         }
 
         @Test
-        void whatRunsOutsideOfItIsOwedNevertheless() {
+        void requiresRowsWrittenOutsideTheGlobalTransaction() {
             Unit apart = journal.open(global, Kind.APART, "outside");
             Unit call = journal.open(apart, Kind.CALL, "call");
             Unit remote = journal.open(call, Kind.LOCAL, "local of the callee");
@@ -216,14 +216,14 @@ class OracleTest {
     class NeverDecided {
 
         @Test
-        void isRightForACallerWhoWasToldOfFailureIfNothingIsThere() {
+        void acceptsReportedFailureWithoutRows() {
             journal.scope(global, TX, View.FAILED);
 
             assertThat(judged(Map.of())).isEmpty();
         }
 
         @Test
-        void aRowIsNoticed() {
+        void detectsLeftoverRow() {
             journal.scope(global, TX, View.FAILED);
             rows.put(mark, List.of(SHOP));
 
@@ -231,12 +231,12 @@ class OracleTest {
         }
 
         @Test
-        void successIsNoticedIfSomethingWasWritten() {
+        void detectsReportedSuccessIfRowsWereWritten() {
             assertThat(judged(Map.of())).singleElement().asString().startsWith("returned, but was never decided");
         }
 
         @Test
-        void successIsRightIfNothingWasWritten() {
+        void acceptsReportedSuccessIfNothingWasWritten() {
             journal.failed(local, new IllegalStateException());
 
             assertThat(judged(Map.of())).isEmpty();
@@ -260,25 +260,25 @@ class OracleTest {
         }
 
         @Test
-        void isRightIfNothingOfItsWorkIsThere() {
+        void acceptsAbsenceOfTheKilledProcessRows() {
             assertThat(judgedWithout(DEAD)).isEmpty();
         }
 
         @Test
-        void workThatItLeftHalfDoneIsNoticed() {
+        void detectsRowOfUnfinishedWork() {
             rows.put(half, List.of(STOCK));
 
             assertThat(judgedWithout(DEAD)).singleElement().asString().startsWith("left behind: r-1");
         }
 
         @Test
-        void whatALivingProcessHasNotEndedIsNoticed() {
+        void detectsUnfinishedUnitsOfALiveProcess() {
             assertThat(judgedWithout("shop-1/8"))
                     .containsExactlyInAnyOrder("has not ended: execution", "has not ended: local of the callee");
         }
 
         @Test
-        void workThatItHadDoneIsOwedIfTheDecisionSaysSo() {
+        void requiresRowsOfFinishedWorkAfterACommit() {
             Unit answered = journal.open(global, Kind.CALL, "call before");
             Unit done = journal.open(answered, Kind.LOCAL, "local before", DEAD);
             journal.write(done, STOCK);
@@ -289,7 +289,7 @@ class OracleTest {
         }
 
         @Test
-        void anInitiatorThatWasKilledInItsCommitHasCommittedAllOrNothing() {
+        void requiresAllOrNothingFromAnInitiatorKilledDuringCommit() {
             Unit begun = journal.open(null, Kind.GLOBAL, "global of the dead", DEAD);
             journal.scope(begun, "01JDEAD", View.UNKNOWN);
             Unit its = journal.open(begun, Kind.LOCAL, "its local", DEAD);
@@ -311,7 +311,7 @@ class OracleTest {
         }
 
         @Test
-        void anIndependentTransactionOfWhichNobodyHeardIsThereOrNot() {
+        void acceptsEitherOutcomeOfAnInterruptedIndependentTransaction() {
             Unit independent = journal.open(execution, Kind.LOCAL_NEW, "audit", DEAD);
             String one = journal.write(independent, STOCK);
             String other = journal.write(independent, STOCK);
@@ -324,7 +324,7 @@ class OracleTest {
         }
 
         @Test
-        void halfOfAnIndependentTransactionOfWhichNobodyHeardIsNoticed() {
+        void detectsPartialCommitOfAnInterruptedIndependentTransaction() {
             Unit independent = journal.open(execution, Kind.LOCAL_NEW, "audit", DEAD);
             rows.put(journal.write(independent, STOCK), List.of(STOCK));
             journal.write(independent, STOCK);
@@ -342,7 +342,7 @@ class OracleTest {
     }
 
     @Test
-    void whatIsStillPreparedIsNoticed() {
+    void detectsTransactionLeftPrepared() {
         rows.put(mark, List.of(SHOP));
 
         assertThat(Oracle.judge(journal.history(), new Findings(rows, List.of("gid"), COMMITTED), true))
@@ -350,7 +350,7 @@ class OracleTest {
     }
 
     @Test
-    void whatHasNotEndedIsNoticed() {
+    void detectsUnfinishedUnit() {
         rows.put(mark, List.of(SHOP));
         journal.open(global, Kind.CALL, "call for ever");
 

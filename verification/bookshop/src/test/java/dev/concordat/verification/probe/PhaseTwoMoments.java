@@ -7,7 +7,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import java.util.List;
 
-/** Reports to the desk before and after each prepare, commit and rollback, however the order was delivered. */
+/** Reports to the {@link Desk} before and after each prepare, commit and rollback, however the order was delivered. */
 record PhaseTwoMoments(BranchResource resource, Line desk) implements BranchResource {
 
     @Override

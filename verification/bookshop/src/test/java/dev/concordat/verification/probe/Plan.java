@@ -4,10 +4,12 @@ import dev.concordat.verification.probe.Step.End;
 import java.util.List;
 
 /**
- * One global transaction of a drawn application.
+ * One generated global transaction, as a tree of steps.
  *
- * @param toleratesLostCalls whether it may commit without the calls that had no answer
- * @param converses whether its calls go on in one local transaction for each database, which is held open
+ * @param seed the seed that generated it
+ * @param steps the top-level steps
+ * @param toleratesLostCalls whether it may commit without the calls that got no response
+ * @param converses whether it is a conversation, whose calls share one open local transaction per database
  * @param end RETURN or THROW
  */
 record Plan(long seed, List<Step> steps, boolean toleratesLostCalls, boolean converses, End end) {
@@ -15,12 +17,12 @@ record Plan(long seed, List<Step> steps, boolean toleratesLostCalls, boolean con
         steps = List.copyOf(steps);
     }
 
-    /** Whether nothing in it keeps it from being committed. */
+    /** Whether the plan contains nothing that could prevent its commit. */
     boolean isHarmless() {
         return end == End.RETURN && steps.stream().flatMap(Step::all).allMatch(Step::isHarmless);
     }
 
-    /** For people: a line for each step. */
+    /** Returns a readable listing, with one line per step. */
     String printed() {
         StringBuilder text = new StringBuilder("seed " + seed + (toleratesLostCalls ? ", tolerates lost calls" : "")
                 + (converses ? ", a conversation" : ""));

@@ -14,14 +14,14 @@ import java.util.Random;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Draws a plan from a seed: the same seed and repertoire, the same plan. Not thread-safe. */
+/** Generates a plan from a seed. The same seed and repertoire always yield the same plan. Not thread-safe. */
 final class PlanDraw {
 
     private static final int MAX_CALL_DEPTH = 2;
     private static final int MAX_LOCAL_DEPTH = 2;
-    /** Of so many plans one has no faults at all. */
+    /** One in this many plans has no faults. */
     private static final int PEACEFUL = 4;
-    /** Of so many plans one is a conversation. */
+    /** One in this many plans is a conversation. */
     private static final int CONVERSATION = 3;
 
     private final long seed;
@@ -76,7 +76,10 @@ final class PlanDraw {
         return callDepth < MAX_CALL_DEPTH && oneIn(3) ? call(callDepth) : local(null, 0, callDepth);
     }
 
-    /** A call that is made there cannot be told from one of an application without a transaction. */
+    /**
+     * Generates work for a thread without context. It contains no call, because that would be indistinguishable from a
+     * call by an application without a transaction.
+     */
     private Step strayed() {
         Store store = any(repertoire.stores());
         return new Step.Local(
@@ -105,7 +108,7 @@ final class PlanDraw {
 
     private Border border(Store store, int depth) {
         Border border = any(repertoire.borders());
-        // JPA knows no savepoints; what asks for a new transaction where there is none is an ordinary one.
+        // JPA has no savepoints, and REQUIRES_NEW without an outer transaction is the same as REQUIRED.
         boolean impossible = (border == Border.NESTED && store == Store.DEFAULT)
                 || (border == Border.REQUIRES_NEW && depth == 0)
                 || (border == Border.READ_ONLY && peaceful);

@@ -19,12 +19,12 @@ class PlanDrawTest {
     }
 
     @Test
-    void theSameSeedDrawsTheSamePlan() {
+    void sameSeedGeneratesTheSamePlan() {
         assertThat(drawn(42)).isEqualTo(drawn(42)).isNotEqualTo(drawn(43));
     }
 
     @Test
-    void everythingInTheRepertoireIsDrawn() {
+    void generatesEveryChoiceOfTheRepertoire() {
         String all = String.join("\n", PLANS.stream().map(Plan::printed).toList());
 
         Repertoire whole = Repertoire.whole();
@@ -35,12 +35,12 @@ class PlanDrawTest {
     }
 
     @Test
-    void aFairShareHasNothingThatKeepsItFromBeingCommitted() {
+    void aFairShareOfPlansIsFaultFree() {
         assertThat(PLANS.stream().filter(Plan::isHarmless)).hasSizeBetween(PLANS.size() / 5, PLANS.size() / 2);
     }
 
     @Test
-    void whatSpringCannotDoIsNotAskedFor() {
+    void generatesNoStepThatSpringCannotExecute() {
         assertThat(PLANS.stream().flatMap(plan -> plan.steps().stream()).flatMap(Step::all))
                 .noneMatch(step -> step instanceof Step.Local local
                         && local.border() == Border.NESTED

@@ -9,7 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs plans, waits until all has come to rest, and lets the oracle judge. */
+/** Runs plans, waits until they have settled, and verifies them with the {@link Oracle}. */
 final class Probe {
 
     private static final int AT_ONCE = 4;
@@ -27,14 +27,16 @@ final class Probe {
     }
 
     /**
-     * A plan that was run.
+     * A plan that was run and verified.
      *
-     * @param events what failed in it
-     * @param violations what the oracle says
+     * @param plan the plan
+     * @param history the recorded events
+     * @param events the failures during the run
+     * @param violations the violations that the oracle found
      */
     record Run(Plan plan, History history, List<String> events, List<String> violations) {
 
-        /** Whether who began it was told that it is committed. */
+        /** Whether the initiator observed a commit. */
         boolean returned() {
             return history.scopes()
                             .getOrDefault(0, new History.GlobalScope("", History.View.FAILED))
@@ -42,7 +44,7 @@ final class Probe {
                     == History.View.RETURNED;
         }
 
-        /** All that helps to understand it. */
+        /** Returns a diagnostic report with the plan, its failures and its violations. */
         String told() {
             return plan.printed() + "\n  what failed:\n    " + String.join("\n    ", events) + "\n  violations:\n    "
                     + String.join("\n    ", violations);
@@ -54,7 +56,7 @@ final class Probe {
         return run(plans, false);
     }
 
-    /** The same, but the stock is restarted by SIGTERM when half of the plans have begun. */
+    /** Like {@link #run(List)}, but restarts the stock service with SIGTERM when half of the plans have begun. */
     List<Run> runWithRestart(List<Plan> plans) {
         return run(plans, true);
     }

@@ -30,8 +30,8 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /**
- * The services of the probe as they would be {@linkplain Deployment deployed}, and their databases. The shop and a worker without
- * a web server run in this JVM and begin the plans. The stock is a process behind nginx. Thread-safe.
+ * The test bed with the probe's {@linkplain Deployment deployed} services and their databases. The shop and a worker
+ * without a web server run in this JVM and begin the plans. The stock service is a process behind nginx. Thread-safe.
  */
 final class ProbeBed implements Bed, AutoCloseable {
 

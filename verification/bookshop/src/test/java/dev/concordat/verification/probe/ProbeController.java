@@ -16,7 +16,7 @@ import org.springframework.web.bind.annotation.RequestHeader;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Where the services call each other. */
+/** The endpoint through which the probe's services call each other. */
 @RestController
 class ProbeController {
 

@@ -19,12 +19,16 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** The databases of the services of the probe. */
+/** Creates and reads the databases of the probe's services. */
 final class ProbeDatabases {
 
     private final Map<Place, Database> databases = new LinkedHashMap<>();
 
-    /** @param prefix of their names */
+    /**
+     * Creates the databases.
+     *
+     * @param prefix the prefix of their names
+     */
     ProbeDatabases(Site site, String prefix, List<Service> services) {
         site.createRole(Writes.ROLE);
         for (Service service : services) {
@@ -50,13 +54,13 @@ final class ProbeDatabases {
         return database;
     }
 
-    /** What an instance of that service is to be told of them, and of itself. */
+    /** Returns the application and data source properties for an instance of the service. */
     Map<String, String> settings(Service service) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", service.name().toLowerCase(Locale.ROOT));
         settings.put("spring.jpa.open-in-view", "false");
         settings.put("spring.jpa.properties.hibernate.default_schema", "public");
-        // Work in it waits for calls that are handled in it.
+        // Tasks in this pool wait for calls that the same pool handles.
         settings.put("spring.task.execution.pool.core-size", "64");
         Database usual = at(service, Store.DEFAULT);
         settings.put("spring.datasource.url", usual.url());
@@ -84,7 +88,7 @@ final class ProbeDatabases {
         return database;
     }
 
-    /** The committed value of the counter of each service. */
+    /** Returns the committed counter value of each service. */
     Map<Service, Integer> counters() {
         Map<Service, Integer> counters = new EnumMap<>(Service.class);
         databases.keySet().stream()
@@ -97,7 +101,7 @@ final class ProbeDatabases {
         return counters;
     }
 
-    /** The rows of those runs, by run and mark. */
+    /** Returns the rows of the given runs, by run and mark. */
     Map<String, Map<String, List<Place>>> rows(Collection<String> runs) {
         Map<String, Map<String, List<Place>>> rows = new HashMap<>();
         databases.forEach((place, database) -> {

@@ -4,7 +4,7 @@ import java.net.URI;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.service.annotation.PostExchange;
 
-/** A service by Spring's HTTP interfaces. */
+/** A Spring HTTP interface client for a probe service. */
 interface ProbeExchange {
 
     @PostExchange

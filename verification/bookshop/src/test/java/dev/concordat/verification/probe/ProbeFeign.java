@@ -5,7 +5,7 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** A service by OpenFeign. */
+/** An OpenFeign client for a probe service. */
 @FeignClient(name = "probe", url = "http://127.0.0.1")
 interface ProbeFeign {
 

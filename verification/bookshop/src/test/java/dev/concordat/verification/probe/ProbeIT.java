@@ -12,21 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Generated applications in a {@linkplain ProbeBed deployed shape}, with a real PostgreSQL and a real coordinator: no row without
- * its decision, nothing prepared 10 s later, and no lost update.
+ * Runs generated applications in a {@linkplain ProbeBed deployed setup}, with a real PostgreSQL and a real coordinator.
+ * Every row must match its decision, nothing may be prepared 10 s later, and no update may be lost.
  */
 class ProbeIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeIT.class);
     private static final int BATCH = 50;
 
-    /** The second batch of so many plans includes a restart. */
+    /** In every group of this many plans, the second batch includes a restart. */
     private static final int RESTART_EVERY = 500;
 
     private static final int SHRINKING_TRIALS = 40;
 
     @Test
-    void nothingOfATransactionStaysThatItsDecisionDoesNotSay() throws IOException {
+    void rowsOfGeneratedTransactionsMatchTheirDecisions() throws IOException {
         List<Long> seeds = seeds();
         long start = System.nanoTime();
         List<Probe.Run> wrong = new ArrayList<>();
@@ -55,7 +55,7 @@ class ProbeIT {
                     (ready - start) / 1_000_000_000);
             assertThat(wrong).withFailMessage(() -> report(probe, wrong)).isEmpty();
         }
-        // A probe of nothing but aborts would find no lost row.
+        // A run with only aborts could not detect a lost row.
         assertThat(committed).isGreaterThan(seeds.size() / 10);
     }
 

@@ -21,20 +21,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drawn applications whose processes are killed, and so are the coordinators' leaders: never a row without its decision,
- * and nothing prepared or held open for longer than 30 s.
+ * Runs generated applications while their processes and the coordinator leader are killed. Every row must match its
+ * decision, and nothing may stay prepared or held open for more than 30 s.
  */
 @Tag("long")
 class ProbeKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeKillsIT.class);
     private static final Duration REST = Duration.ofSeconds(30);
-    /** Plans that are judged together. */
+    /** The number of plans that are verified together. */
     private static final int TOGETHER = 2 * KillsProbe.AT_ONCE;
-    /** No plan begins when so many seconds have passed. */
+    /** The number of seconds after which no new plan starts. */
     private static final long LIMIT = Long.getLong("probe.seconds", Long.MAX_VALUE);
 
-    /** Of so many plans one kills. */
+    /** One in this many plans includes a kill. */
     private final int oneOf = Integer.getInteger("probe.kills", 4);
 
     private final Map<Victim, Integer> killed = new EnumMap<>(Victim.class);
@@ -46,7 +46,7 @@ class ProbeKillsIT {
     private int spared;
 
     @Test
-    void nothingIsHalfDoneWhoeverIsKilled() throws Exception {
+    void transactionsStayAtomicWhenAnyProcessIsKilled() throws Exception {
         assertThat(oneOf == 1 || oneOf % Victim.values().length != 0)
                 .as("-Dprobe.kills=%s would choose seeds of one kind of victim", oneOf)
                 .isTrue();
@@ -75,12 +75,12 @@ class ProbeKillsIT {
             assertThat(wrong).withFailMessage(this::report).isEmpty();
             await().atMost(REST).untilAsserted(() -> assertThat(bed.open()).isEmpty());
         }
-        // A probe of nothing but aborts would find no lost row, and one that kills nobody nothing of its own.
+        // A run with only aborts could not detect a lost row, and one without kills would add no coverage.
         assertThat(committed).isGreaterThan(plans / 10);
         assertThat(killed).isNotEmpty();
     }
 
-    /** While somebody comes back, only those in which nobody dies. */
+    /** Runs the next batch. While a process is restarting, the batch contains only plans without a kill. */
     private static Future<KillsProbe.Outcome> next(
             KillsBed bed, KillsProbe probe, Queue<Plan> deadly, Queue<Plan> peaceful) {
         List<Plan> plans = new ArrayList<>();

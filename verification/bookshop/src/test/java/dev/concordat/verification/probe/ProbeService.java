@@ -13,22 +13,22 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** A service of the probe as a process of its own, which may be killed at any moment. */
+/** Runs a probe service as a separate process, which may be killed at any moment. */
 @Configuration(proxyBeanMethods = false)
 @Import(ProbeService.Begin.class)
 class ProbeService {
 
-    /** Where the desk listens. */
+    /** The system property with the port of the {@link Desk}. */
     private static final String DESK = "probe.desk";
-    /** Its place, which it has in common with those before and after it. */
+    /** The system property with the instance name, which stays the same across restarts. */
     private static final String PLACE = "probe.place";
 
-    /** With settings as arguments. */
+    /** Starts the service with the properties given as arguments. */
     public static void main(String[] arguments) {
         new SpringApplicationBuilder(ProbeApplication.class, ProbeService.class).run(arguments);
     }
 
-    /** The JVM options that connect such a process to the probe. */
+    /** Returns the JVM options that connect such a process to the probe. */
     static List<String> options(Desk desk, String place) {
         return List.of(
                 "-D" + DESK + "=" + desk.port(),
@@ -37,7 +37,7 @@ class ProbeService {
                 "-D" + FaultyWays.NOBODY_PROPERTY + "=" + FaultyWays.NOBODY);
     }
 
-    /** The name of one life of it. */
+    /** Returns the name of one incarnation of an instance. */
     static String name(String place, long pid) {
         return place + "/" + pid;
     }
@@ -59,7 +59,7 @@ class ProbeService {
                 properties.phaseTwo().patience());
     }
 
-    /** Where plans begin, and whether it can work. */
+    /** The endpoints that begin a plan and report readiness. */
     @RestController
     static class Begin {
         private final Interpreter interpreter;

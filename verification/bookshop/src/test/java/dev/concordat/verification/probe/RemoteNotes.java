@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Notes that are kept by the desk, in another process. Thread-safe. */
+/** Records events at the {@link Desk} in another process. Thread-safe. */
 record RemoteNotes(String run, Line line) implements Notes {
 
     @Override

@@ -12,7 +12,10 @@ import dev.concordat.verification.probe.Step.Threads;
 import dev.concordat.verification.probe.Step.Way;
 import java.util.List;
 
-/** What plans are drawn from; each list is drawn from evenly, after it was decided that the usual is not taken. */
+/**
+ * The choices from which plans are generated. Once the generator departs from the default choice, it picks uniformly
+ * from the list.
+ */
 record Repertoire(
         List<Store> stores,
         List<Means> means,
@@ -25,12 +28,12 @@ record Repertoire(
         List<Threads> threads,
         List<Scope> scopes) {
 
-    /** What the property {@code probe.repertoire} says. */
+    /** Returns the repertoire that the property {@code probe.repertoire} selects. */
     static Repertoire chosen() {
         return System.getProperty("probe.repertoire", "whole").equals("local") ? local() : whole();
     }
 
-    /** All that there is. */
+    /** Returns all choices. */
     static Repertoire whole() {
         return new Repertoire(
                 List.of(Store.values()),
@@ -45,7 +48,9 @@ record Repertoire(
                 List.of(Scope.values()));
     }
 
-    /** Without other threads, and with calls that take part without them: all that databases and statements can do. */
+    /**
+     * Returns all database and statement variants, but no other threads, and only calls that participate without them.
+     */
     static Repertoire local() {
         Repertoire whole = whole();
         return new Repertoire(

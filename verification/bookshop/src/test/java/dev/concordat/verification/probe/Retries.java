@@ -3,7 +3,7 @@ package dev.concordat.verification.probe;
 import org.springframework.resilience.annotation.Retryable;
 import org.springframework.stereotype.Component;
 
-/** Work that is tried again. */
+/** Runs work with Spring's {@code @Retryable}. */
 @Component
 class Retries {
 

@@ -4,7 +4,10 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** The runs under way, for the services of this JVM; their notes are kept here, or at the desk of another process. */
+/**
+ * The registry of runs in flight for this JVM's services. Their events are recorded locally, or at the {@link Desk} in
+ * another process.
+ */
 final class Runs {
 
     private static final Map<String, Journal> JOURNALS = new ConcurrentHashMap<>();
@@ -13,7 +16,7 @@ final class Runs {
 
     private Runs() {}
 
-    /** From now on this process is one of many, and its notes are kept there. */
+    /** Sends all further events of this process to a remote {@link Desk}. */
     static void keptAt(Line line) {
         desk = line;
     }

@@ -5,7 +5,7 @@ import dev.concordat.participant.Prepare;
 import dev.concordat.participant.Propagation;
 import org.springframework.stereotype.Component;
 
-/** Global transactions by annotation. */
+/** Runs work under the variants of {@code @GlobalTransactional}. */
 @Component
 class Scopes {
 

@@ -17,7 +17,11 @@ final class SequentialIncrements {
         this.bed = bed;
     }
 
-    /** @param calm whether all services stay up, so that every transaction must commit */
+    /**
+     * Runs a series of increments.
+     *
+     * @param calm whether all services stay up, so that every transaction must commit
+     */
     synchronized void run(boolean calm) {
         for (int i = 0; i < PER_RUN; i++) {
             try {
@@ -31,7 +35,7 @@ final class SequentialIncrements {
         }
     }
 
-    /** To be called when nothing is prepared any more. */
+    /** Checks the counters. Call it only when nothing is prepared. */
     synchronized void verify() {
         assertThat(bed.counters())
                 .as("counters after %d committed increments", committed)

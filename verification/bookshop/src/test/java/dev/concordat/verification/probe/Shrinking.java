@@ -12,23 +12,23 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** Makes a plan smaller as long as it still fails. Pure but for the trial that it is given. */
+/** Minimizes a failing plan by simplifying it while it still fails. Pure, except for the given test predicate. */
 final class Shrinking {
 
     private final Predicate<Plan> fails;
     private int trials;
 
     /**
-     * With a trial.
+     * Creates a shrinker with the given test predicate.
      *
-     * @param trials how often it may be made
+     * @param trials how often the predicate may be evaluated
      */
     Shrinking(Predicate<Plan> fails, int trials) {
         this.fails = fails;
         this.trials = trials;
     }
 
-    /** The smallest that was found. */
+    /** Returns the smallest failing plan that was found. */
     Plan smallest(Plan plan) {
         Plan best = plan;
         Optional<Plan> smaller = Optional.of(plan);
@@ -47,7 +47,7 @@ final class Shrinking {
         return fails.test(candidate);
     }
 
-    /** Every plan that is one thing simpler. */
+    /** Returns every plan that is simpler by one change. */
     static List<Plan> candidates(Plan plan) {
         List<Plan> plans = new ArrayList<>();
         if (plan.end() != End.RETURN) {
@@ -65,7 +65,7 @@ final class Shrinking {
         return plans;
     }
 
-    /** One step left out, replaced by what is in it, or simpler in itself. */
+    /** Returns the variants with one step removed, replaced by its children, or simplified. */
     private static List<List<Step>> lists(List<Step> steps) {
         List<List<Step>> lists = new ArrayList<>();
         for (int i = 0; i < steps.size(); i++) {
@@ -105,7 +105,10 @@ final class Shrinking {
         };
     }
 
-    /** What stands outside of a local transaction would be something else there by other means. */
+    /**
+     * Whether the means cannot be simplified. An auto-commit write outside a local transaction would behave differently
+     * with other means.
+     */
     private static boolean isPlain(Means means) {
         return means == Means.JDBC || means == Means.AUTO_COMMIT || means == Means.AUTO_COMMIT_FUNCTION;
     }

@@ -16,7 +16,7 @@ class ShrinkingTest {
     private static final Step ROLE = new Step.Write(Store.DEFAULT, Means.ROLE);
 
     @Test
-    void onlyWhatFailsIsLeft() {
+    void keepsOnlyTheFailingStep() {
         Plan plan = new Plan(
                 1,
                 List.of(local(WRITE, WRITE), new Step.Apart(Step.Scope.REQUIRED, List.of(local(WRITE, ROLE)), true)),
@@ -29,7 +29,7 @@ class ShrinkingTest {
     }
 
     @Test
-    void itEndsWithItsTrials() {
+    void shrinkingStopsAtTheTrialLimit() {
         Plan plan = new Plan(1, List.of(local(WRITE, ROLE)), false, false, End.RETURN);
 
         assertThat(new Shrinking(ShrinkingTest::hasRole, 0).smallest(plan)).isEqualTo(plan);

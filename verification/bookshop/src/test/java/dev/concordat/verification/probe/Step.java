@@ -4,23 +4,23 @@ import java.io.Serializable;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** What a drawn application does: a tree, whose leaves are writes. */
+/** A step of a generated application. Steps form a tree whose leaves are writes. */
 sealed interface Step extends Serializable {
 
-    /** What is done in it, in order. */
+    /** Returns the child steps, in order. */
     default List<Step> steps() {
         return List.of();
     }
 
-    /** Whether nothing in it, itself included, is there to fail. */
+    /** Whether this step injects no failure. */
     boolean isHarmless();
 
-    /** It and all below it. */
+    /** Returns this step and all its descendants. */
     default Stream<Step> all() {
         return Stream.concat(Stream.of(this), steps().stream().flatMap(Step::all));
     }
 
-    /** One row, in the local transaction around it, or in none. */
+    /** Writes one row, in the enclosing local transaction if there is one. */
     record Write(Store store, Means means) implements Step {
         @Override
         public boolean isHarmless() {
@@ -31,7 +31,11 @@ sealed interface Step extends Serializable {
     /**
      * A local transaction.
      *
-     * @param caught whether its caller goes on when it fails
+     * @param store the database
+     * @param border the propagation
+     * @param steps the work inside the transaction
+     * @param end how the transaction ends
+     * @param caught whether the caller continues after a failure
      */
     record Local(Store store, Border border, List<Step> steps, End end, boolean caught) implements Step {
         public Local {
@@ -49,9 +53,15 @@ sealed interface Step extends Serializable {
     }
 
     /**
-     * A call to a service, which does these steps.
+     * A call to a service.
      *
-     * @param caught whether its caller goes on when it fails
+     * @param service the callee
+     * @param client the HTTP client
+     * @param way the network fault, if any
+     * @param handler the kind of controller method
+     * @param steps the steps that the callee executes
+     * @param answer the callee's response
+     * @param caught whether the caller continues after a failure
      */
     record Call(
             Service service, Client client, Way way, Handler handler, List<Step> steps, Answer answer, boolean caught)
@@ -70,7 +80,7 @@ sealed interface Step extends Serializable {
         }
     }
 
-    /** Each step in a thread of its own, all awaited. */
+    /** Runs each step in its own thread and waits for all of them. */
     record Together(Threads threads, List<Step> steps) implements Step {
         public Together {
             steps = List.copyOf(steps);
@@ -82,7 +92,7 @@ sealed interface Step extends Serializable {
         }
     }
 
-    /** One step that fails at first, and is tried again. */
+    /** A step that fails on the first attempt and is retried. */
     record Again(Step step) implements Step {
         @Override
         public List<Step> steps() {
@@ -96,9 +106,11 @@ sealed interface Step extends Serializable {
     }
 
     /**
-     * A global scope inside of the one that is there.
+     * A global scope nested in the current one.
      *
-     * @param fails whether it throws at its end; its caller goes on
+     * @param scope the propagation
+     * @param steps the work inside the scope
+     * @param fails whether the scope throws at its end, which its caller catches
      */
     record Apart(Scope scope, List<Step> steps, boolean fails) implements Step {
         public Apart {
@@ -124,7 +136,7 @@ sealed interface Step extends Serializable {
         JDBC(true),
         JPA(true),
         BATCH(true),
-        /** {@code select} of a function that writes. */
+        /** A {@code select} of a function that writes. */
         FUNCTION(true),
         /** A query and a write in one string. */
         TWO_IN_ONE(true),
@@ -132,7 +144,7 @@ sealed interface Step extends Serializable {
         ROLE(true),
         /** After {@code set local search_path}. */
         SEARCH_PATH(true),
-        /** After another transaction's end was sent as SQL. */
+        /** Followed by a {@code commit} that is sent as SQL. */
         RAW_COMMIT(false),
         /** Outside of a local transaction. */
         AUTO_COMMIT(false),
@@ -154,29 +166,29 @@ sealed interface Step extends Serializable {
         READ_ONLY
     }
 
-    /** How a local transaction, or the whole, ends. */
+    /** How a local transaction or the whole plan ends. */
     enum End {
         RETURN,
         THROW,
         ROLLBACK_ONLY,
-        /** A statement fails, and nobody says so. */
+        /** A statement fails, and the application swallows the exception. */
         SWALLOWED_ERROR,
         /** The session is killed before the end. */
         KILLED
     }
 
-    /** The services that there are. */
+    /** The probe's services. */
     enum Service {
         SHOP,
         STOCK,
         /** Has no web server, so it only begins plans. */
         WORKER;
 
-        /** Those that a plan can call. */
+        /** The services that a plan can call. */
         static final List<Service> CALLABLE = List.of(SHOP, STOCK);
     }
 
-    /** With what a call is made. */
+    /** The HTTP client that makes a call. */
     enum Client {
         REST_CLIENT,
         REST_TEMPLATE,
@@ -185,27 +197,27 @@ sealed interface Step extends Serializable {
         FEIGN
     }
 
-    /** What happens to a call on its way. */
+    /** The network fault that a call suffers, if any. */
     enum Way {
         DIRECT,
         ANSWER_LOST,
-        /** It is done, and a proxy answers 502. */
+        /** The callee executes the call, and a proxy returns 502. */
         BAD_GATEWAY,
-        /** A proxy sends it twice, and gives the first answer. */
+        /** A proxy sends the call twice and returns the first response. */
         TWICE_FIRST,
-        /** A proxy sends it twice, and gives the second answer. */
+        /** A proxy sends the call twice and returns the second response. */
         TWICE_SECOND,
         UNREACHABLE
     }
 
-    /** In what a callee works. */
+    /** The kind of controller method that handles a call. */
     enum Handler {
         PLAIN,
         CALLABLE,
         FUTURE
     }
 
-    /** What a callee answers after its work. */
+    /** The response that a callee returns after its work. */
     enum Answer {
         DONE,
         /** 500. */
@@ -214,15 +226,15 @@ sealed interface Step extends Serializable {
         CONFLICT,
         /** 200, although something failed. */
         SWALLOWED,
-        /** 303, to what answers 200. */
+        /** 303, to a URL that returns 200. */
         SEE_OTHER
     }
 
-    /** How work gets into other threads. */
+    /** How work is submitted to other threads. */
     enum Threads {
         ASYNC(true),
         EXECUTOR(true),
-        /** Without anything that could carry the transaction. */
+        /** A plain thread, with no mechanism that could propagate the transaction. */
         STRAY(false);
 
         final boolean harmless;

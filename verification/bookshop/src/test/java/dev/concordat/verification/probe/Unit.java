@@ -4,24 +4,26 @@ import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A part of what happened that ended well or not. A write belongs to the units around it, the innermost first.
+ * A part of a run that either succeeds or fails. A write belongs to its enclosing units, innermost first.
  *
- * @param parent absent for the outermost
- * @param what for people
+ * @param number the unit's index in its run
+ * @param parent the enclosing unit, or null for the outermost
+ * @param kind the effect of the unit's outcome on its rows
+ * @param what a readable description
  */
 record Unit(int number, @Nullable Unit parent, Kind kind, String what) implements Serializable {
 
-    /** What its end means for the rows that were written in it. */
+    /** Determines how a unit's outcome affects the rows written in it. */
     enum Kind {
-        /** A global transaction: they are there if it is committed. */
+        /** A global transaction: its rows exist if it commits. */
         GLOBAL,
-        /** Outside of any: they are there if their local transactions ended well. */
+        /** A scope outside any global transaction: its rows exist if their local transactions succeed. */
         APART,
-        /** A local transaction, or a part of one: they are gone if it failed. */
+        /** A local transaction, or part of one: its rows are rolled back if it fails. */
         LOCAL,
-        /** A local transaction beside the one around it, which no global one owns. */
+        /** A local transaction that is independent of the enclosing one and belongs to no global transaction. */
         LOCAL_NEW,
-        /** A call, or an execution of it: what failed leaves nothing. */
+        /** A call, or one execution of it: it leaves no rows if it fails. */
         CALL
     }
 }

@@ -7,9 +7,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The journal of a run as one process writes it.
+ * Records one process's events in a run's journal and reports the moments that it reaches.
  *
- * @param moments told of each moment after it was taken down
+ * @param journal the run's journal
+ * @param process the reporting process
+ * @param moments receives each moment after it is recorded
  */
 record WatchedNotes(Journal journal, String process, Consumer<Moment> moments) implements Notes {
 

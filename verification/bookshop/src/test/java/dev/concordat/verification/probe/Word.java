@@ -3,23 +3,24 @@ package dev.concordat.verification.probe;
 import java.io.Serializable;
 import org.jspecify.annotations.Nullable;
 
-/** What a process of the probe says to the desk; it goes on when it has its answer. */
+/** A message from a probe process to the {@link Desk}. The process continues when it has the response. */
 sealed interface Word extends Serializable {
 
-    /** Takes down something of a run. */
+    /** Records an event of a run. */
     record Entry(String run, Note<?> note) implements Word {}
 
     /**
-     * Coordinators call it.
+     * Reports that the process is handling a coordinator's order.
      *
-     * @param text with the names of the transactions
+     * @param moment the point in handling the order
+     * @param text a text that contains the transaction ids
      */
     record Callback(Moment moment, String text) implements Word {}
 
     /**
-     * What is to be taken down.
+     * An operation to apply to the run's notes.
      *
-     * @param <T> the answer
+     * @param <T> the result type
      */
     @FunctionalInterface
     interface Note<T extends @Nullable Object> extends Serializable {
@@ -27,9 +28,10 @@ sealed interface Word extends Serializable {
     }
 
     /**
-     * What the desk answers.
+     * The response of the {@link Desk}.
      *
-     * @param refusal why there is no value; absent if there is one
+     * @param value the operation's result
+     * @param refusal the error message, or null on success
      */
     record Answer(@Nullable Object value, @Nullable String refusal) implements Serializable {}
 }

@@ -9,7 +9,7 @@ import org.springframework.core.task.AsyncTaskExecutor;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.stereotype.Component;
 
-/** Work in other threads, as Spring Boot offers them. */
+/** Runs work on other threads, with the mechanisms that Spring Boot offers. */
 @Component
 class WorkerThreads {
 
@@ -23,7 +23,7 @@ class WorkerThreads {
         this.self = self;
     }
 
-    /** Each in a thread of its own; returns when all have ended, and throws what the first that failed threw. */
+    /** Runs each task in its own thread, waits for all of them, and throws an exception if one failed. */
     void together(Step.Threads threads, List<Runnable> work) {
         List<CompletableFuture<?>> begun = work.stream()
                 .<CompletableFuture<?>>map(each -> switch (threads) {

@@ -10,14 +10,14 @@ import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.stereotype.Component;
 
-/** Writes rows in every way. */
+/** Writes rows with each of the {@link Means}. */
 @Component
 class Writes {
 
     static final String TABLE = "marker";
-    /** A role that may write the table, of which the application's is a member. */
+    /** A role that may write to the table. The application's role is a member of it. */
     static final String ROLE = "probe_tenant";
-    /** A schema in which nothing stands. */
+    /** An empty schema. */
     static final String ELSEWHERE = "elsewhere";
 
     private static final String INSERT = "insert into public.marker (run, mark) values (?, ?)";
@@ -61,12 +61,12 @@ class Writes {
         }
     }
 
-    /** Nobody is told that the database has failed the transaction. */
+    /** Fails the database transaction with an invalid statement and swallows the exception. */
     void failUnseen(Store store) {
         try {
             jdbc(store).update("insert into no_such_table values (1)");
         } catch (DataAccessException swallowed) {
-            // What careless code does.
+            // Simulates careless application code.
         }
     }
 

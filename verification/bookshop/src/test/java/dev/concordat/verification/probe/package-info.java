@@ -1,6 +1,6 @@
 /**
- * The atomicity probe: applications drawn from a seed, run on real databases and judged by what all of them hold. Plans,
- * histories and the oracle are pure; Spring, databases and processes are kept to the rest.
+ * The atomicity probe, which generates applications from a seed, runs them on real databases and verifies the resulting
+ * rows. Plans, histories and the oracle are pure; only the other classes use Spring, databases and processes.
  */
 @NullMarked
 package dev.concordat.verification.probe;

@@ -11,16 +11,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a service runs in production: on a host of its own, under a context path, and behind Spring Security with CSRF protection.
- * It has no callback URL, and no security rule for the starter.
+ * The production-like setup of a service: on its own host, under a context path, and behind Spring Security with CSRF
+ * protection. It has no callback URL, and no security rule for the starter.
  *
- * @param contextPath with or without a trailing slash
+ * @param host the host to listen on
+ * @param port the port to listen on
+ * @param contextPath the context path, with or without a trailing slash
  */
 public record Deployment(Host host, int port, String contextPath) {
 
     private static final Logger LOG = LoggerFactory.getLogger(Deployment.class);
 
-    /** On a free port. */
+    /** Creates a deployment on a free port. */
     public Deployment(Host host, String contextPath) {
         this(host, Ports.free(), contextPath);
     }

@@ -12,7 +12,11 @@ public final class Gateway implements AutoCloseable {
     private final List<URI> servers;
     private final @Nullable Nginx nginx;
 
-    /** @param servers base URLs, all with the same path */
+    /**
+     * Starts nginx, if it is installed.
+     *
+     * @param servers base URLs, all with the same path
+     */
     public Gateway(List<URI> servers) {
         this.servers = List.copyOf(servers);
         this.nginx = Deployment.check(Nginx.isInstalled(), "Calls pass no proxy. Install nginx to test with one.")

@@ -20,7 +20,7 @@ public class SecurityConfiguration {
     private static final String PASSWORD = "for-tests";
     private static final String CSRF_TOKEN = "double-submit";
 
-    /** The request headers that pass. */
+    /** The headers with which a request passes both checks. */
     public static final Map<String, String> CREDENTIALS = Map.of(
             HttpHeaders.AUTHORIZATION,
             "Basic " + HttpHeaders.encodeBasicAuth("service", PASSWORD, StandardCharsets.UTF_8),

@@ -14,7 +14,10 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A class path as an executable jar. Directories are packed into jars, because class data sharing supports only jars. */
+/**
+ * Packages a class path as an executable jar. Directories are packed into jars, because class data sharing supports
+ * only jars.
+ */
 public final class ServiceJar {
 
     private ServiceJar() {}
@@ -58,7 +61,7 @@ public final class ServiceJar {
             for (Path file : files.filter(path -> !path.equals(classes)).toList()) {
                 boolean isDirectory = Files.isDirectory(file);
                 String name = classes.relativize(file).toString().replace(File.separatorChar, '/');
-                // Spring looks for entities in directories.
+                // Spring's entity scan needs the directory entries.
                 out.putNextEntry(new JarEntry(isDirectory ? name + "/" : name));
                 if (!isDirectory) {
                     Files.copy(file, out);

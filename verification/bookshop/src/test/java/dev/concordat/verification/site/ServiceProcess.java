@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** Runs a {@link ServiceJar} as a process that may have a host name and a context path. */
 public final class ServiceProcess {
 
-    /** For a start or a graceful shutdown on a busy machine. */
+    /** The limit for a startup or a graceful shutdown on a busy machine. */
     public static final Duration LIMIT = Duration.ofMinutes(4);
 
     private static final HttpClient HTTP =
@@ -27,7 +27,7 @@ public final class ServiceProcess {
 
     private ServiceProcess() {}
 
-    /** Starts it without waiting. Its output goes to {@code target/site-logs}. */
+    /** Starts the process without waiting. Its output goes to {@code target/site-logs}. */
     public static JavaProcess start(
             String name, Path jar, List<String> options, Map<String, String> settings, URI url, ProcessLeash leash) {
         List<String> all = Stream.of(UnpackedJar.SMALL, Host.jvmOptions(), options)

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A coordinator process and a PostgreSQL, a distribution's if one is installed. Both end with this JVM. Thread-safe. */
+/**
+ * The shared coordinator process and PostgreSQL server, which is a distribution's if one is installed. Both exit with
+ * this JVM. Thread-safe.
+ */
 public final class Site {
 
     private final LocalPostgres postgres = InstalledPostgres.preferredIn(LocalPostgres::start);
@@ -42,19 +45,19 @@ public final class Site {
             throw new UncheckedIOException(e);
         }
         coordinator.start();
-        // Many pools, and nothing that is to survive a power cut.
+        // The tests open many pools, and their data need not survive a power failure.
         execute(postgres.admin(), "alter system set max_connections = 400", "alter system set fsync = off");
         postgres.stop();
         postgres.restart();
         coordinator.awaitReady();
     }
 
-    /** The one of this JVM. */
+    /** Returns this JVM's shared instance. */
     public static Site shared() {
         return Shared.SITE;
     }
 
-    /** One that starts soon, with these arguments. */
+    /** Returns the command for a quickly starting coordinator with the given arguments. */
     public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
         UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("concordat.repository", "../.."))
                 .resolve("coordinator/target/concordat-coordinator.jar"));
@@ -78,12 +81,12 @@ public final class Site {
                 leash);
     }
 
-    /** An empty database. */
+    /** Creates an empty database. */
     public Database createDatabase(String name) {
         return postgres.createDatabase(name);
     }
 
-    /** A role of which the applications' one is a member; nothing happens if it is there. */
+    /** Creates a role and grants it to the applications' role. Does nothing if the role exists. */
     public void createRole(String name) {
         if (query(postgres.admin(), "select rolname from pg_roles where rolname = '" + name + "'")
                 .isEmpty()) {
@@ -91,17 +94,17 @@ public final class Site {
         }
     }
 
-    /** Where the coordinator answers. */
+    /** Returns the coordinator's URL. */
     public URI coordinator() {
         return coordinator.url();
     }
 
-    /** Names of all that is prepared on the server, in any of its databases. */
+    /** Returns the names of the prepared transactions in all databases of the server. */
     public List<String> prepared() {
         return query(postgres.admin(), "select gid from pg_prepared_xacts");
     }
 
-    /** Local transactions that are held open, in any database of the server. */
+    /** Returns the local transactions that are held open in all databases of the server. */
     public List<String> held() {
         return query(
                 postgres.admin(),
@@ -109,7 +112,7 @@ public final class Site {
                         + " and state like 'idle in transaction%'");
     }
 
-    /** The status of a transaction as the coordinator tells it; empty if it knows nothing of it. */
+    /** Returns a transaction's status from the coordinator, or empty if the transaction is unknown. */
     public Optional<String> status(String transaction) {
         try {
             URI address = coordinator.url().resolve("/v1/transactions/" + transaction);
@@ -141,7 +144,7 @@ public final class Site {
         }
     }
 
-    /** Carries out statements, each on its own. */
+    /** Executes the statements in auto-commit mode. */
     public static void execute(Database database, String... statements) {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
@@ -153,7 +156,7 @@ public final class Site {
         }
     }
 
-    /** The first column of all rows. */
+    /** Runs a query and returns the first column of all rows. */
     public static List<String> query(Database database, String sql) {
         List<String> values = new ArrayList<>();
         try (Connection connection = database.connect();
@@ -168,7 +171,7 @@ public final class Site {
         }
     }
 
-    /** Started by the first who asks. */
+    /** Starts the shared instance on first use. */
     private static final class Shared {
         private static final Site SITE = new Site();
 

@@ -1,4 +1,4 @@
-/** The PostgreSQL and the coordinator that all tests of this module share. */
+/** The PostgreSQL server, coordinator and deployment helpers that this module's tests share. */
 @NullMarked
 package dev.concordat.verification.site;
 

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The command {@code audit}, run as an operator runs it: the jar as a process of its own. Thread-safe. */
+/** Runs the coordinator jar's {@code audit} command in a separate process, as an operator would. Thread-safe. */
 public final class AuditCommand {
 
     private static final long LIMIT_SECONDS = 90;
@@ -32,7 +32,7 @@ public final class AuditCommand {
         this.password = password;
     }
 
-    /** Over all coordinators and all databases of a stack. */
+    /** Creates the command for all coordinators and databases of a stack. */
     public static AuditCommand of(Stack stack) {
         Database first = stack.bankDatabase(0);
         String server = first.url().substring(0, first.url().lastIndexOf('/') + 1);
@@ -44,20 +44,20 @@ public final class AuditCommand {
     }
 
     /**
-     * How it ended.
+     * The result of the command.
      *
-     * @param code exit code
-     * @param out what it printed
-     * @param err what it said meanwhile
+     * @param code the exit code
+     * @param out the standard output
+     * @param err the standard error output
      */
     public record Ended(int code, String out, String err) {
 
-        /** What it printed with {@code --json}. */
+        /** Parses the output of a run with {@code --json}. */
         public JsonNode json() {
             return new JsonMapper().readTree(out);
         }
 
-        /** Rules of the findings about a transaction, with their severity. */
+        /** Returns the severity and rule of each finding for a transaction. */
         public List<String> findings(String transaction) {
             return json().path("findings")
                     .valueStream()
@@ -70,17 +70,17 @@ public final class AuditCommand {
         }
     }
 
-    /** As a role with a password from the environment. */
+    /** Runs the audit as the given database role, passing the password in the environment. */
     public Ended run(String user, String... further) {
         return run(AUDIT, user, coordinators, further);
     }
 
-    /** The command {@code lost} instead, which lists what a restore has lost. */
+    /** Runs the {@code lost} command, which lists the transactions that a restore has lost. */
     public Ended lost(String user, String... further) {
         return run(List.of("lost"), user, coordinators, further);
     }
 
-    /** With other coordinators. */
+    /** Runs the audit against the given coordinator URLs. */
     public Ended runAt(String urls, String user, String... further) {
         return run(AUDIT, user, urls, further);
     }

@@ -13,19 +13,19 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Reads the databases of all services past the services: what is written there is what happened. Thread-safe. */
+/** Reads the databases of all services directly, as the ground truth for checks. Thread-safe. */
 public final class Books {
 
     private final List<Database> banks;
     private final Database transfer;
 
-    /** Those of the banks and of the transfer service, on one server or several. */
+    /** Takes the databases of the banks and of the transfer service, which may be on different servers. */
     public Books(List<Database> banks, Database transfer) {
         this.banks = List.copyOf(banks);
         this.transfer = transfer;
     }
 
-    /** What the databases say at this moment; to be asked when nothing is in flight. */
+    /** Audits the current contents of the databases. Call it only when no transfer is in flight. */
     public Findings audit() {
         Map<String, List<Long>> legs = new TreeMap<>();
         List<String> wrongBalances = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class Books {
         return new Findings(total, initial, prepared(), unbalanced(legs), wrongBalances, legs.keySet(), recorded());
     }
 
-    /** Names of all transactions that are prepared in any of the databases. */
+    /** Returns the names of the prepared transactions in all databases. */
     public List<String> prepared() {
         List<String> found = new ArrayList<>();
         for (Database database :
@@ -52,20 +52,20 @@ public final class Books {
         return found;
     }
 
-    /** Balance of an account in cents, as committed; {@code bank} is the index of the bank. */
+    /** Returns an account's committed balance in cents; {@code bank} is the index of the bank. */
     public long balance(int bank, int account) {
         return number(banks.get(bank), "select balance_cents from account where id = " + account);
     }
 
     /**
-     * Balances of all accounts in cents, as committed, by the names that the transfer service gives them; to be asked when
-     * nothing is in flight.
+     * Returns all committed balances in cents, by the transfer service's account names. Call it only when no transfer
+     * is in flight.
      */
     public Map<String, Long> byAccount() {
         return byAccount("balance_cents");
     }
 
-    /** The same at first. */
+    /** Like {@link #byAccount()}, but returns the initial balances. */
     public Map<String, Long> byAccountAtFirst() {
         return byAccount("initial_cents");
     }
@@ -82,7 +82,7 @@ public final class Books {
         return balances;
     }
 
-    /** Transactions whose money has moved, by the transfer service's own record. */
+    /** Returns the transactions that the transfer service has recorded as completed transfers. */
     public Set<String> recorded() {
         Set<String> found = new TreeSet<>();
         query(transfer, "select transaction_id from transfer", row -> found.add(row.getString(1)));
@@ -92,14 +92,14 @@ public final class Books {
     private static final String PREPARED =
             "select database || ': ' || gid from pg_prepared_xacts where database = current_database()";
 
-    /** A balance is what it was at first and the entries since, and not negative. */
+    /** Finds balances that are negative, or differ from the initial balance plus the ledger entries. */
     private static final String WRONG_BALANCES = """
             select a.id from account a
             left join (select account_id, sum(amount_cents) as cents from ledger_entry group by 1) l on l.account_id = a.id
             where a.balance_cents <> a.initial_cents + coalesce(l.cents, 0) or a.balance_cents < 0
             """;
 
-    /** The entries of a transaction, over all databases, are two and sum up to nothing. */
+    /** Returns the transactions that do not have exactly two entries, across all databases, with a sum of zero. */
     private static List<String> unbalanced(Map<String, List<Long>> legs) {
         return legs.entrySet().stream()
                 .filter(entry -> entry.getValue().size() != 2
@@ -126,7 +126,7 @@ public final class Books {
         }
     }
 
-    /** Takes one row in. */
+    /** Processes one row. */
     private interface RowReader {
         void read(ResultSet row) throws SQLException;
     }

@@ -11,7 +11,7 @@ import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Asks coordinators about their cluster. Thread-safe. */
+/** Queries coordinators for the status of their cluster. Thread-safe. */
 public final class Cluster {
 
     private final HttpClient http =
@@ -20,18 +20,18 @@ public final class Cluster {
     private final List<JavaProcess> nodes;
     private final String authorization;
 
-    /** Of those nodes, some of which may be down. */
+    /** Creates a client for the given nodes, some of which may be down. */
     public Cluster(List<JavaProcess> nodes) {
         this(nodes, "none");
     }
 
-    /** @param token shown to the nodes */
+    /** Creates a client that authenticates with the given bearer token. */
     public Cluster(List<JavaProcess> nodes, String token) {
         this.nodes = List.copyOf(nodes);
         this.authorization = "Bearer " + token;
     }
 
-    /** The node that one of the living nodes holds for the leader; empty during an election. */
+    /** Returns the leader as reported by any running node, or empty during an election. */
     public Optional<JavaProcess> leader() {
         return nodes.stream()
                 .filter(JavaProcess::isAlive)

@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The command lines of the processes of a stack. */
+/** Builds the command lines of a stack's processes. */
 public final class Commands {
 
     private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
@@ -25,9 +25,9 @@ public final class Commands {
     private final Function<Path, UnpackedJar> layout;
 
     /**
-     * Of processes that start quickly, if that is wanted. Holds the {@link TrainingRun} of this build if nobody has.
+     * Uses AOT caches if quick starts are enabled, and performs this build's {@link TrainingRun} if it has not run yet.
      *
-     * @param data with a directory for each coordinator
+     * @param data the parent of the coordinators' data directories
      */
     public Commands(StackPlan plan, Path data) {
         this(plan, data, TrainingRun::practised);
@@ -35,10 +35,10 @@ public final class Commands {
     }
 
     /**
-     * Of processes that are laid out otherwise.
+     * Uses a custom jar layout.
      *
-     * @param data with a directory for each coordinator
-     * @param layout what to start for a jar, as it was built
+     * @param data the parent of the coordinators' data directories
+     * @param layout maps a built jar to the jar and options to start
      */
     public Commands(StackPlan plan, Path data, Function<Path, UnpackedJar> layout) {
         this.plan = plan;
@@ -46,14 +46,14 @@ public final class Commands {
         this.layout = layout;
     }
 
-    /** All jars that a stack needs, as they were built. */
+    /** Returns the built jars that a stack needs. */
     static List<Path> jars(Path repository) {
         return Stream.of(COORDINATOR, BANK, TRANSFER)
                 .map(jar -> built(repository, jar))
                 .toList();
     }
 
-    /** The coordinator with that index. */
+    /** Returns the command for the coordinator with the given index. */
     public JavaProcess.Command coordinator(int index) {
         StackPorts ports = plan.ports();
         String node = node(index);
@@ -70,12 +70,12 @@ public final class Commands {
                         "--concordat.data-dir=" + data.resolve(node)));
     }
 
-    /** The bank of that name. */
+    /** Returns the command for the named bank. */
     public JavaProcess.Command bank(String name, int port, Database database) {
         return service(name, BANK, port, database, List.of());
     }
 
-    /** The transfer service. */
+    /** Returns the command for the transfer service. */
     public JavaProcess.Command transfer(Database database) {
         StackPorts ports = plan.ports();
         return service(
@@ -88,7 +88,7 @@ public final class Commands {
                         "--transfer.banks.bank-b=" + url("bank-b", ports.bankB())));
     }
 
-    /** Name of the coordinator with that index. */
+    /** Returns the node id of the coordinator with the given index. */
     public static String node(int index) {
         return "n" + (index + 1);
     }

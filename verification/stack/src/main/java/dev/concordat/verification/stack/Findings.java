@@ -6,14 +6,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What an audit of the databases found.
+ * The result of an audit of the databases.
  *
- * @param totalCents money on all accounts
- * @param initialCents money on all accounts at first
- * @param prepared transactions that still wait for their outcome
- * @param unbalanced transactions whose entries over all banks are not two that cancel out
- * @param wrongBalances accounts whose balance is not what their entries say, or is negative
- * @param booked transactions with entries at the banks
+ * @param totalCents the sum of all balances
+ * @param initialCents the sum of all initial balances
+ * @param prepared transactions that are still prepared
+ * @param unbalanced transactions that do not have exactly two entries, across all banks, that cancel out
+ * @param wrongBalances accounts whose balance is negative or does not match their entries
+ * @param booked transactions with ledger entries at the banks
  * @param recorded transactions with a record at the transfer service
  */
 public record Findings(
@@ -33,14 +33,14 @@ public record Findings(
         recorded = Set.copyOf(recorded);
     }
 
-    /** The same, but for transactions that the transfer service has nothing to do with. */
+    /** Returns a copy that ignores the given transactions, which did not go through the transfer service. */
     public Findings without(Set<String> transactions) {
         Set<String> others = new TreeSet<>(booked);
         others.removeAll(transactions);
         return new Findings(totalCents, initialCents, prepared, unbalanced, wrongBalances, others, recorded);
     }
 
-    /** What is wrong, in sentences; empty if nothing is. */
+    /** Returns one sentence per problem, or an empty list if there is none. */
     public List<String> complaints() {
         List<String> found = new ArrayList<>();
         complain(

@@ -10,8 +10,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Clients of the transfer service that never give up: each asks again with the same Idempotency-Key until it has an
- * answer that is final. Which transfers are asked for follows from the seed; their order does not.
+ * Generates load on the transfer service. Each client retries with the same Idempotency-Key until it gets a final
+ * response. The seed determines the transfers, but not their order.
  */
 public final class Load {
 
@@ -23,7 +23,7 @@ public final class Load {
     private final long seed;
     private final String run = UUID.randomUUID().toString();
 
-    /** Nothing is sent yet. */
+    /** Creates the load without sending any request. */
     public Load(URI transferService, long seed) {
         HttpClient http = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -33,12 +33,12 @@ public final class Load {
         this.seed = seed;
     }
 
-    /** Counts what the clients see, while they run. */
+    /** Returns the reply counters, which are updated during the run. */
     public ReplyCount tally() {
         return tally;
     }
 
-    /** Runs that many transfers from that many clients, each with one transfer in flight; returns when all are final. */
+    /** Runs the transfers, one in flight per client, and returns when all are final. */
     public void run(int transfers, int clients) {
         AtomicInteger next = new AtomicInteger();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -66,7 +66,7 @@ public final class Load {
         tally.count(new TransferReply.Unsettled("still aborted after " + PATIENCE));
     }
 
-    /** The same request until its answer is final; each wait is a little longer than the one before. */
+    /** Repeats the request, with increasing back-off, until the response is final. */
     private TransferReply insist(String body, String key, long end) {
         TransferReply reply = new TransferReply.Unsettled("never sent");
         for (long wait = 20; System.nanoTime() < end; wait = Math.min(500, wait * 2)) {
@@ -80,8 +80,7 @@ public final class Load {
         return reply;
     }
 
-    /** The body of any transfer between accounts that there are; one in twenty asks for more than there is on any account at
-     * first. */
+    /** Returns the body of a random transfer between existing accounts. One in twenty exceeds every initial balance. */
     public static String body(Random random) {
         String from = account(random);
         String to = account(random);

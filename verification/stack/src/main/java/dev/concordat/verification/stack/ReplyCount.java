@@ -6,7 +6,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts replies. Thread-safe; the counts are those of some moment. */
+/** Counts the replies to transfers. Thread-safe; the counts may change while they are read. */
 public final class ReplyCount {
 
     private final Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
@@ -32,37 +32,37 @@ public final class ReplyCount {
         retries.increment();
     }
 
-    /** Transfers that are final. */
+    /** Returns the number of finished transfers. */
     public long settled() {
         return done() + refused() + unsettled.size();
     }
 
-    /** Transfers that were acknowledged. */
+    /** Returns the number of acknowledged transfers. */
     public long done() {
         return done.sum();
     }
 
-    /** Transfers that were refused for lack of funds. */
+    /** Returns the number of transfers rejected for insufficient funds. */
     public long refused() {
         return refused.sum();
     }
 
-    /** Transfers that were aborted and sent again as new ones. */
+    /** Returns the number of transfers that were aborted and resent as new ones. */
     public long aborted() {
         return aborted.sum();
     }
 
-    /** How often a request was sent again with the same key. */
+    /** Returns the number of retries with the same key. */
     public long retries() {
         return retries.sum();
     }
 
-    /** The global transactions of the acknowledged transfers. */
+    /** Returns the global transaction ids of the acknowledged transfers. */
     public Set<String> acknowledged() {
         return new TreeSet<>(acknowledged);
     }
 
-    /** What clients saw that gave up; should be empty. */
+    /** Returns the last errors of clients that gave up, which should be none. */
     public Set<String> unsettled() {
         return new TreeSet<>(unsettled);
     }

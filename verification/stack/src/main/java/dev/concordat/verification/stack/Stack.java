@@ -15,8 +15,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * PostgreSQL, coordinators, two banks and the transfer service as processes on the loopback address. All end, and their
- * data is deleted, with this JVM however that ends; their logs stay.
+ * The sample deployment: PostgreSQL, coordinators, two banks and the transfer service, as processes on the loopback
+ * address. When this JVM exits, for any reason, they are killed and their data is deleted. Their logs are kept.
  */
 public final class Stack implements AutoCloseable {
 
@@ -44,12 +44,12 @@ public final class Stack implements AutoCloseable {
                 process(commands.transfer(transferDatabase)));
     }
 
-    /** Starts PostgreSQL, and nothing else yet. */
+    /** Creates the stack and starts only PostgreSQL. */
     public static Stack prepare(StackPlan plan) {
         return prepare(plan, PostgresSite.local(plan.ports().postgres()));
     }
 
-    /** The same with PostgreSQL there. */
+    /** Creates the stack and starts only PostgreSQL, at the given site. */
     public static Stack prepare(StackPlan plan, PostgresSite postgres) {
         try {
             return new Stack(plan, Files.createTempDirectory("concordat-stack-"), LocalPostgres.start(postgres));
@@ -58,17 +58,17 @@ public final class Stack implements AutoCloseable {
         }
     }
 
-    /** Starts the coordinators together and waits until all are ready. */
+    /** Starts the coordinators in parallel and waits until all are ready. */
     public void startCoordinators() {
         startAll(coordinators);
     }
 
-    /** Starts banks and transfer service together and waits until all are ready. */
+    /** Starts the banks and the transfer service in parallel and waits until all are ready. */
     public void startServices() {
         startAll(services);
     }
 
-    /** In order of their node ids. */
+    /** Returns the coordinators, ordered by node id. */
     public List<JavaProcess> coordinators() {
         return coordinators;
     }
@@ -89,32 +89,32 @@ public final class Stack implements AutoCloseable {
         return postgres;
     }
 
-    /** The database of bank-a (0) or bank-b (1). */
+    /** Returns the database of bank-a (0) or bank-b (1). */
     public Database bankDatabase(int bank) {
         return bankDatabases.get(bank);
     }
 
-    /** Root of the built source tree. */
+    /** Returns the root of the built source tree. */
     Path repository() {
         return plan.repository();
     }
 
-    /** Reads what all of it left in the databases. */
+    /** Returns a reader for the services' databases. */
     public Books books() {
         return new Books(bankDatabases, transferDatabase);
     }
 
-    /** The directory with a log file for each process. */
+    /** Returns the directory with one log file per process. */
     public Path logs() {
         return plan.logs();
     }
 
-    /** All processes that are ours to kill, in the order in which they were started. */
+    /** Returns the coordinator and service processes, in start order. */
     public List<JavaProcess> processes() {
         return Stream.of(coordinators, services).flatMap(List::stream).toList();
     }
 
-    /** Ends all processes, services first, and deletes their data. */
+    /** Stops all processes, services first, and deletes their data. */
     @Override
     public void close() {
         services.forEach(JavaProcess::terminate);

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * How to start a stack.
+ * The configuration of a stack.
  *
- * @param repository root of the built source tree, where the jars are found
- * @param logs directory for the output of the processes
- * @param ports where they listen
- * @param extra further arguments by process name; they win over the usual ones
- * @param sites hosts by process name; this machine where there is none
+ * @param repository the root of the built source tree, which contains the jars
+ * @param logs the directory for the processes' output
+ * @param ports the listen ports
+ * @param extra additional arguments by process name, which override the defaults
+ * @param sites hosts by process name; the default is the local machine
  */
 public record StackPlan(
         Path repository, Path logs, StackPorts ports, Map<String, List<String>> extra, Map<String, Site> sites) {
@@ -21,12 +21,12 @@ public record StackPlan(
         sites = Map.copyOf(sites);
     }
 
-    /** All on this machine. */
+    /** Creates a plan with all processes on the local machine. */
     public StackPlan(Path repository, Path logs, StackPorts ports, Map<String, List<String>> extra) {
         this(repository, logs, ports, extra, Map.of());
     }
 
-    /** Without further arguments. */
+    /** Creates a local plan without additional arguments. */
     public StackPlan(Path repository, Path logs, StackPorts ports) {
         this(repository, logs, ports, Map.of());
     }

@@ -6,14 +6,14 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Where the processes of a stack listen.
+ * The ports of a stack's processes.
  *
- * @param coordinators HTTP, one for each node
- * @param raft Raft, one for each node
- * @param transfer the transfer service
- * @param bankA the bank of that name
- * @param bankB the bank of that name
- * @param postgres the database server
+ * @param coordinators the HTTP port of each node
+ * @param raft the Raft port of each node
+ * @param transfer the port of the transfer service
+ * @param bankA the port of bank-a
+ * @param bankB the port of bank-b
+ * @param postgres the port of the database server
  */
 public record StackPorts(
         List<Integer> coordinators, List<Integer> raft, int transfer, int bankA, int bankB, int postgres) {
@@ -26,13 +26,12 @@ public record StackPorts(
         }
     }
 
-    /** Whatever is free, for that many coordinators. */
+    /** Allocates free ports for a stack with the given number of coordinators. */
     public static StackPorts free(int coordinators) {
         return new StackPorts(
                 some(coordinators), some(coordinators), Ports.free(), Ports.free(), Ports.free(), Ports.free());
     }
 
-    /** All of them. */
     public List<Integer> all() {
         return Stream.of(coordinators, raft, List.of(transfer, bankA, bankB, postgres))
                 .flatMap(List::stream)

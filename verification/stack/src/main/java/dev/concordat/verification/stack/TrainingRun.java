@@ -19,22 +19,22 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * A coordinator, a bank and the transfer service move money while Java takes notes, once for each build of their jars. What starts
- * with these notes (an ahead-of-time cache) takes half of the CPU time, and so do its first hundreds of requests, which it would
- * interpret otherwise: a killed bank comes back while clients keep all processors busy.
+ * Creates the AOT caches of a coordinator, a bank and the transfer service by running transfers, once per build of
+ * their jars. A cache halves the CPU time of startup and of the first few hundred requests, which would otherwise be
+ * interpreted. That matters when a killed bank restarts while clients keep all CPUs busy.
  */
 public final class TrainingRun {
 
     private static final String CACHE = "practice.aot";
 
-    /** Of logs, too: who reads that it failed is sent there. */
+    /** The directory for the lock and for the logs, to which a failure message refers. */
     private static final String PLACE = "verification/stack/target/practice";
 
     private static final int TRANSFERS = 200;
     private static final int ACCOUNTS = 50;
     private static final Duration WRITING_DOWN = Duration.ofMinutes(3);
 
-    /** Of this JVM: it would fail again. */
+    /** Set after a failure in this JVM, because a second attempt would fail too. */
     private static final AtomicBoolean HAS_FAILED = new AtomicBoolean();
 
     private final Path repository;
@@ -45,12 +45,12 @@ public final class TrainingRun {
     }
 
     /**
-     * Has them practise, if quick starts are wanted and nobody has for this build. Takes up to a minute; others wait, in other JVMs
-     * too. Where it fails, all starts as slowly as without it.
+     * Performs the training run if quick starts are enabled and this build has no caches yet. It takes up to a minute,
+     * and other callers wait, also in other JVMs. If it fails, processes start without a cache.
      *
-     * @param repository root of the built source tree
+     * @param repository the root of the built source tree
      * @param say receives progress messages, and the reason if the training run fails
-     * @return whether starts are quick
+     * @return whether the caches are available
      */
     public static boolean hold(Path repository, Consumer<String> say) {
         if (!UnpackedJar.isWanted() || HAS_FAILED.get()) {
@@ -79,7 +79,7 @@ public final class TrainingRun {
         }
     }
 
-    /** What to start for that jar, after {@link #hold}. */
+    /** Returns the jar and options to start for a built jar. Call it after {@link #hold}. */
     static UnpackedJar practised(Path jar) {
         if (!UnpackedJar.isWanted() || HAS_FAILED.get()) {
             return new UnpackedJar(jar, List.of());
@@ -90,7 +90,7 @@ public final class TrainingRun {
 
     private void play(Consumer<String> progress) throws IOException {
         Path data = Files.createTempDirectory("concordat-practice-");
-        // Nobody plays the other bank: what is sent there is aborted, and that is learnt as well.
+        // The second bank is not started. Transfers to it are aborted, which trains the abort path too.
         StackPlan plan = new StackPlan(
                 repository,
                 repository.resolve(PLACE),
@@ -118,7 +118,10 @@ public final class TrainingRun {
         }
     }
 
-    /** Two of three within the bank; those under way at once have different accounts, so that nobody waits for a lock. */
+    /**
+     * Sends the transfers, two of three within the same bank. Concurrent transfers use different accounts, so none
+     * waits for a lock.
+     */
     private static void transfer(JavaProcess service) {
         TransferClient client =
                 new TransferClient(HttpClient.newHttpClient(), service.url().resolve("/transfers"));

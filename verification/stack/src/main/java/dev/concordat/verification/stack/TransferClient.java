@@ -9,20 +9,20 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends one transfer once and says what the answer means. Thread-safe. */
+/** Sends one attempt of a transfer and classifies the response. Thread-safe. */
 public final class TransferClient {
 
     private final JsonMapper json = new JsonMapper();
     private final HttpClient http;
     private final URI transfers;
 
-    /** @param transfers address of the collection */
+    /** Creates a client for the given URL of the transfers collection. */
     public TransferClient(HttpClient http, URI transfers) {
         this.http = http;
         this.transfers = transfers;
     }
 
-    /** One attempt; the same key for each attempt at the same transfer. */
+    /** Sends one attempt. All attempts of a transfer must use the same key. */
     public TransferReply send(String body, String key) {
         HttpRequest request = HttpRequest.newBuilder(transfers)
                 .timeout(Duration.ofSeconds(20))

@@ -1,25 +1,25 @@
 package dev.concordat.verification.stack;
 
-/** What a client of the transfer service knows after one attempt. */
+/** The result of one attempt of a transfer, as seen by the client. */
 public sealed interface TransferReply {
 
     /**
-     * The money has moved.
+     * The transfer is committed.
      *
-     * @param transaction the global transaction
+     * @param transaction the global transaction id
      */
     record Acknowledged(String transaction) implements TransferReply {}
 
-    /** Refused for good: the money is not there. */
+    /** The transfer was rejected permanently, for insufficient funds. */
     record Refused() implements TransferReply {}
 
-    /** Nothing has moved, and nothing will; a new transfer may be tried. */
+    /** The transfer was aborted and has no effect. The client may try a new transfer. */
     record Aborted() implements TransferReply {}
 
     /**
-     * Not known yet: to be asked again with the same key.
+     * The outcome is not known yet, so the client must retry with the same key.
      *
-     * @param what came instead of an answer
+     * @param what the error or unexpected response
      */
     record Unsettled(String what) implements TransferReply {}
 }

@@ -1,6 +1,6 @@
 /**
- * The whole sample as real processes, the load put on it, and the audit of what it left in the databases; used by the
- * demo and the end-to-end tests alike. Nothing here prints.
+ * Runs the sample as real processes, generates load on it and audits its databases. Both the demo and the end-to-end
+ * tests use this package, which leaves output to them.
  */
 @NullMarked
 package dev.concordat.verification.stack;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The audit finds what it is there to find: each kind of damage is done on purpose. */
+/** Tests that the audit detects each kind of inconsistency, by creating it deliberately. */
 class BooksTest {
 
     private static LocalPostgres server;
@@ -46,12 +46,12 @@ class BooksTest {
     }
 
     @Test
-    void aWholeTransferIsClean() {
+    void acceptsCompleteTransfer() {
         assertThat(books.audit().complaints()).isEmpty();
     }
 
     @Test
-    void halfATransferIsFound() throws SQLException {
+    void detectsPartialTransfer() throws SQLException {
         book(bankA, "T2", -10);
 
         assertThat(books.audit().unbalanced()).containsExactly("T2");
@@ -59,14 +59,14 @@ class BooksTest {
     }
 
     @Test
-    void aBalanceWithoutAnEntryIsFound() throws SQLException {
+    void detectsBalanceChangeWithoutLedgerEntry() throws SQLException {
         execute(bankB, "update account set balance_cents = balance_cents + 1");
 
         assertThat(books.audit().wrongBalances()).containsExactly(bankB.name() + "/1");
     }
 
     @Test
-    void aTransactionLeftPreparedIsFound() throws SQLException {
+    void detectsTransactionLeftPrepared() throws SQLException {
         try (Connection connection = bankA.connect();
                 Statement statement = connection.createStatement()) {
             connection.setAutoCommit(false);

@@ -12,13 +12,13 @@ class FindingsTest {
     private static final Set<String> TWO = Set.of("T1", "T2");
 
     @Test
-    void cleanBooksHaveNoComplaint() {
+    void consistentDatabasesYieldNoComplaint() {
         assertThat(new Findings(10, 10, NONE, NONE, NONE, TWO, TWO).complaints())
                 .isEmpty();
     }
 
     @Test
-    void everyKindOfDamageIsAComplaintOfItsOwn() {
+    void reportsEachKindOfInconsistencySeparately() {
         assertThat(new Findings(11, 10, NONE, NONE, NONE, TWO, TWO).complaints())
                 .singleElement()
                 .asString()
@@ -42,7 +42,7 @@ class FindingsTest {
     }
 
     @Test
-    void transactionsOfOthersNeedNoRecord() {
+    void excludedTransactionsNeedNoTransferRecord() {
         Findings found = new Findings(10, 10, NONE, NONE, NONE, TWO, Set.of("T1"));
 
         assertThat(found.without(Set.of("T2")).complaints()).isEmpty();

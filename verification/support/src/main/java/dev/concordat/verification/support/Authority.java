@@ -8,7 +8,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A certificate authority that lives as long as the test that made it. */
+/** A temporary certificate authority (CA) for a test. */
 public final class Authority {
 
     private static final Duration PAST = Duration.ofDays(1);
@@ -25,12 +25,12 @@ public final class Authority {
                 builder(name, Instant.now()).setIsCertificateAuthority(true).buildSelfSigned()));
     }
 
-    /** A certificate for clients and servers, valid on this machine. */
+    /** Issues a client and server certificate that is valid for localhost and the given DNS names. */
     public Certified certify(String name, String... dnsNames) {
         return certify(name, Instant.now(), dnsNames);
     }
 
-    /** One that was valid until yesterday. */
+    /** Issues a certificate that expired yesterday. */
     public Certified expired(String name) {
         return certify(name, Instant.now().minus(LIFETIME));
     }
@@ -55,7 +55,7 @@ public final class Authority {
                 .notAfter(at.plus(PAST));
     }
 
-    /** What others must trust. */
+    /** Returns the CA certificate, for the trust stores of peers. */
     public String pem() {
         return root.getCertificatePEM();
     }

@@ -10,7 +10,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Somebody with a certificate and its key. */
+/** A TLS identity: a certificate and its private key. */
 public final class Certified {
 
     private final X509Bundle bundle;
@@ -27,7 +27,7 @@ public final class Certified {
         return bundle.getPrivateKeyPEM();
     }
 
-    /** Writes {@code NAME.crt} and {@code NAME.key}, over what was there. */
+    /** Writes {@code NAME.crt} and {@code NAME.key}, replacing existing files. */
     public void write(Path directory, String name) {
         try {
             Files.createDirectories(directory);
@@ -38,7 +38,7 @@ public final class Certified {
         }
     }
 
-    /** For connections on which the other side's certificate is of one of those authorities. */
+    /** Creates an SSL context that presents this certificate and trusts the given CAs. */
     public SSLContext trusting(Authority... authorities) {
         try {
             return context(bundle.toKeyManagerFactory().getKeyManagers(), authorities);
@@ -47,7 +47,7 @@ public final class Certified {
         }
     }
 
-    /** The same for somebody without a certificate. */
+    /** Creates an SSL context that presents no certificate and trusts the given CA. */
     public static SSLContext nobodyTrusting(Authority authority) {
         try {
             return context(new KeyManager[0], authority);

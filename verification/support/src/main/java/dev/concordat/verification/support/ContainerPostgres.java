@@ -3,7 +3,7 @@ package dev.concordat.verification.support;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.testcontainers.postgresql.PostgreSQLContainer;
 
-/** PostgreSQL from its image; Testcontainers' reaper ends it with the JVM. */
+/** A PostgreSQL server in a Docker container. Testcontainers' reaper removes it when the JVM exits. */
 final class ContainerPostgres implements PostgresServer {
 
     private final PostgreSQLContainer container;

@@ -5,16 +5,16 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 
 /**
- * One freshly created, empty database on a {@link PostgresServer}, owned by an ordinary role that is no superuser.
+ * Connection details of a new, empty database on a {@link PostgresServer}, owned by a role that is not a superuser.
  *
  * @param name the database's name
- * @param url JDBC URL
+ * @param url the JDBC URL
  * @param user the owning role
- * @param password of that role
+ * @param password the role's password
  */
 public record Database(String name, String url, String user, String password) {
 
-    /** A new connection in auto-commit mode; the caller closes it. */
+    /** Opens a connection in auto-commit mode, which the caller must close. */
     public Connection connect() throws SQLException {
         return DriverManager.getConnection(url, user, password);
     }

@@ -7,12 +7,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Deletes trees of files. */
+/** Deletes directory trees. */
 final class Directories {
 
     private Directories() {}
 
-    /** Deletes the tree, children first; a tree that is not there is deleted already. */
+    /** Deletes the tree, children first. Does nothing if it does not exist. */
     static void delete(Path root) throws IOException {
         if (!Files.exists(root)) {
             return;

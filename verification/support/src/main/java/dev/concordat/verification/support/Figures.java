@@ -11,19 +11,19 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * Single figures by name, a line for each in a file: what one process has measured, for another that makes a table of it. Of a
- * name that comes twice the later one counts.
+ * A file of named benchmark results, one per line. One process writes its measurements, and another turns them into a
+ * table. If a name occurs twice, the later value wins.
  */
 public final class Figures {
 
     private final Path file;
 
-    /** @param file its directory is made when there is something to write */
+    /** Uses the given file, whose directory is created on the first write. */
     public Figures(Path file) {
         this.file = file;
     }
 
-    /** Adds a line. */
+    /** Appends a result. */
     public void note(String name, double value) {
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
@@ -33,7 +33,7 @@ public final class Figures {
         }
     }
 
-    /** What is in the file; nothing if there is none. */
+    /** Returns all results, or an empty map if the file does not exist. */
     public Map<String, Double> read() {
         Map<String, Double> figures = new TreeMap<>();
         if (Files.exists(file)) {

@@ -8,7 +8,7 @@ import java.util.List;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 
-/** The flight recorder of a JVM, while it is on. One at a time for each JVM. */
+/** A running Java Flight Recorder (JFR) recording. A JVM can have only one of these at a time. */
 public final class FlightRecording {
 
     private static final String NAME = "name=figures";
@@ -28,7 +28,7 @@ public final class FlightRecording {
         return new FlightRecording(jvm);
     }
 
-    /** Ends it, with all that has happened. */
+    /** Stops the recording and returns its events. */
     public List<RecordedEvent> stop() throws IOException, InterruptedException {
         Path file = Files.createTempFile("concordat-figures-", ".jfr");
         try {

@@ -2,16 +2,16 @@ package dev.concordat.verification.support;
 
 import java.util.List;
 
-/** A table of a page in {@code docs} that is made of code, so that no test has to know the rest of the page. */
+/** Replaces a generated table in a page under {@code docs}, so that tests need not know the rest of the page. */
 public final class GeneratedTable {
 
     private GeneratedTable() {}
 
     /**
-     * The page with other rows in the first table below a heading.
+     * Returns the page with the rows of the first table below a heading replaced.
      *
-     * @param heading as it stands in the page, with its number signs
-     * @param rows each a line, without those of the table's head
+     * @param heading the heading as written in the page, including its number signs
+     * @param rows the new rows, one line each, without the table header
      * @throws IllegalArgumentException if there is no such heading or no table below it
      */
     public static String replaceIn(String page, String heading, List<String> rows) {

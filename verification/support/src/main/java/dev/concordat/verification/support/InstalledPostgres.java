@@ -41,7 +41,7 @@ public final class InstalledPostgres {
         }
     }
 
-    /** The installation to use; empty for the bundled binaries. */
+    /** Returns the installation to use, or empty for the bundled binaries. */
     static Optional<Path> selected() {
         return select(System.getProperty(PROPERTY, System.getenv(VARIABLE)), PREFERRED.get(), Path.of("/usr"));
     }

@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An executable jar with an HTTP port, run by the JVM that runs us: started, killed and started again with
- * the same arguments. Its output is appended to a file. Not thread-safe.
+ * A child process that runs an executable jar with an HTTP port, using the current Java installation. It can be killed
+ * and restarted with the same arguments. Its output is appended to a file. Not thread-safe.
  */
 public final class JavaProcess {
 
@@ -31,7 +31,7 @@ public final class JavaProcess {
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
     private volatile @Nullable Process process;
 
-    /** Nothing runs yet; {@link #start} does that. */
+    /** Creates the handle without launching the process; see {@link #start}. */
     public JavaProcess(Command command, Path log, ProcessLeash leash) {
         this.command = command;
         this.log = log;
@@ -39,14 +39,14 @@ public final class JavaProcess {
     }
 
     /**
-     * What to run.
+     * The command line of a process.
      *
-     * @param name for people
-     * @param prefix words before the command, of programs that become the command itself, such as {@code env}
-     * @param jar executable jar
-     * @param options of the JVM
-     * @param arguments of the application
-     * @param url where it will listen; its health is asked at {@code /actuator/health/readiness}
+     * @param name the display name
+     * @param prefix wrapper programs that exec the command, such as {@code env}
+     * @param jar the executable jar
+     * @param options JVM options
+     * @param arguments application arguments
+     * @param url the base URL; readiness is checked at {@code /actuator/health/readiness}
      */
     public record Command(
             String name, List<String> prefix, Path jar, List<String> options, List<String> arguments, URI url) {
@@ -62,12 +62,12 @@ public final class JavaProcess {
         return command.name();
     }
 
-    /** Where it listens. */
+    /** Returns the base URL of the process. */
     public URI url() {
         return command.url();
     }
 
-    /** Where its output goes. */
+    /** Returns the file that receives the process's output. */
     public Path log() {
         return log;
     }
@@ -76,18 +76,18 @@ public final class JavaProcess {
         return process != null && process.isAlive();
     }
 
-    /** Of the process that runs, or ran last. */
+    /** Returns the pid of the current or most recent process. */
     public long pid() {
         return running().pid();
     }
 
-    /** How it ended, as a shell would tell; empty while it runs and before it was ever started. */
+    /** Returns the exit code as a shell reports it, or empty if the process is running or was never started. */
     public OptionalInt exitCode() {
         Process last = process;
         return last == null || last.isAlive() ? OptionalInt.empty() : OptionalInt.of(last.exitValue());
     }
 
-    /** Starts it, without waiting until it is ready. */
+    /** Starts the process without waiting for readiness. */
     public void start() {
         if (isAlive()) {
             throw new IllegalStateException(name() + " is running");
@@ -111,9 +111,9 @@ public final class JavaProcess {
     }
 
     /**
-     * Waits until it says that it is ready.
+     * Waits until the readiness probe succeeds.
      *
-     * @throws IllegalStateException if it ended, or is not ready in time; the message names the log
+     * @throws IllegalStateException if the process exits or is not ready in time; the message names the log
      */
     public void awaitReady() {
         Process running = running();
@@ -130,14 +130,14 @@ public final class JavaProcess {
         throw new IllegalStateException("%s is not ready after %s; see %s".formatted(name(), START_LIMIT, log));
     }
 
-    /** As {@code kill -9}; waits until it is gone. */
+    /** Kills the process, like {@code kill -9}, and waits for it to exit. */
     public void kill() {
         Process running = running();
         running.destroyForcibly();
         ended(running, STOP_LIMIT);
     }
 
-    /** Asks it to end in order, without waiting. */
+    /** Requests a graceful shutdown without waiting for it. */
     public void terminate() {
         if (process != null) {
             process.destroy();
@@ -145,9 +145,9 @@ public final class JavaProcess {
     }
 
     /**
-     * Waits until it has ended, after {@link #terminate}.
+     * Waits for the process to exit after {@link #terminate}.
      *
-     * @throws IllegalStateException if it still runs then
+     * @throws IllegalStateException if it is still running after the limit
      */
     public void awaitEnd(Duration limit) {
         if (!ended(running(), limit)) {
@@ -155,7 +155,7 @@ public final class JavaProcess {
         }
     }
 
-    /** Asks it to end in order and waits for that. */
+    /** Shuts the process down gracefully, and kills it if that takes too long. */
     public void stop() {
         Process running = running();
         running.destroy();
@@ -164,7 +164,7 @@ public final class JavaProcess {
         }
     }
 
-    /** Whether it says at this moment that it is ready. */
+    /** Whether the readiness probe currently succeeds. */
     public boolean isReady() {
         try {
             HttpRequest request = HttpRequest.newBuilder(url().resolve("/actuator/health/readiness"))

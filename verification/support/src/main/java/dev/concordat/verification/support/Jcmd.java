@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Diagnostic commands for JVMs of the same user. */
+/** Runs {@code jcmd} diagnostic commands against JVMs of the same user. */
 public final class Jcmd {
 
     private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
@@ -13,14 +13,14 @@ public final class Jcmd {
     private Jcmd() {}
 
     /**
-     * What the JVM answers.
+     * Runs the command and returns its output.
      *
-     * @throws IllegalStateException if it does not
+     * @throws IllegalStateException if the command fails
      */
     public static String ask(ProcessHandle jvm, List<String> words) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(JCMD.toString(), Long.toString(jvm.pid()));
         builder.command().addAll(words);
-        // Not a pipe: a JVM that asks about itself cannot empty one while it stands still to answer.
+        // Not a pipe: a JVM that inspects itself cannot drain one while it is paused for the command.
         Path answer = Files.createTempFile("concordat-jcmd-", ".txt");
         try {
             int code = builder.redirectErrorStream(true)

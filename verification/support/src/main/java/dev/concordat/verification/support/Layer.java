@@ -3,7 +3,7 @@ package dev.concordat.verification.support;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Whose code a sample was taken in. Of two that fit a class the earlier one counts. */
+/** The software layer to which a CPU sample is attributed. If a class matches two layers, the first one wins. */
 enum Layer {
     RULES("Concordat: rules and state", "dev.concordat.coordinator.transaction.", "org.pcollections."),
     LOG("Concordat: entries and their codec", "dev.concordat.coordinator.log.", "com.google.protobuf."),
@@ -22,7 +22,7 @@ enum Layer {
 
     private final String title;
 
-    @SuppressWarnings("ImmutableEnumChecker") // By List.of.
+    @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
     private final List<String> packages;
 
     Layer(String title, String... packages) {
@@ -35,9 +35,9 @@ enum Layer {
     }
 
     /**
-     * That of the innermost class which has one: what JDK and kernel do counts for whoever asked them.
+     * Returns the layer of the innermost class that has one, so JDK and kernel time is attributed to the calling layer.
      *
-     * @param classes of a stack, innermost first
+     * @param classes the classes of a stack trace, innermost first
      */
     static Layer of(Stream<String> classes) {
         return classes.flatMap(name -> Stream.of(values()).filter(layer -> layer.has(name)))

@@ -19,9 +19,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL as a process of its own, by default on the loopback address, durable, which can be stopped, killed and
- * started again with its data on the same port. It ends, and its data is deleted, with this JVM however that ends. Works as root,
- * given user namespaces.
+ * A durable PostgreSQL server in a child process, by default on the loopback address. It can be stopped or killed, and
+ * restarted with the same data and port. When this JVM exits, for any reason, the server is killed and its data is
+ * deleted. Works as root if user namespaces are available.
  */
 public final class LocalPostgres implements PostgresServer {
 
@@ -41,17 +41,17 @@ public final class LocalPostgres implements PostgresServer {
         this.leash = ProcessLeash.around(directory);
     }
 
-    /** A fresh server on a free port, its data below the temporary directory. */
+    /** Starts a new server on a free port, with its data in the temporary directory. */
     public static LocalPostgres start() {
         return start(Ports.free());
     }
 
-    /** A fresh server on the given port. */
+    /** Starts a new server on the given port. */
     public static LocalPostgres start(int port) {
         return start(PostgresSite.local(port));
     }
 
-    /** A fresh server there. */
+    /** Starts a new server at the given site. */
     public static LocalPostgres start(PostgresSite site) {
         try {
             Path directory = site.directory() == null
@@ -117,7 +117,7 @@ public final class LocalPostgres implements PostgresServer {
         }
     }
 
-    /** The same database and role on this server, which is a copy of the server that has {@code original}. */
+    /** Returns the same database and role on this server, which is a copy of the server that has {@code original}. */
     public Database copyOf(Database original) {
         return new Database(
                 original.name(),
@@ -126,17 +126,17 @@ public final class LocalPostgres implements PostgresServer {
                 original.password());
     }
 
-    /** The port, the same over restarts. */
+    /** Returns the port, which stays the same across restarts. */
     public int port() {
         return site.port();
     }
 
-    /** Where the server writes its log. */
+    /** Returns the server's log file. */
     public Path log() {
         return site.log() == null ? directory.resolve("postgres.log") : site.log();
     }
 
-    /** A superuser's way in, on the database {@code postgres}. */
+    /** Returns the superuser's connection details for the database {@code postgres}. */
     public Database admin() {
         return new Database("postgres", "jdbc:postgresql://" + site.hostAndPort() + "/postgres", "postgres", "");
     }
@@ -151,9 +151,9 @@ public final class LocalPostgres implements PostgresServer {
         return DatabaseFactory.create(admin(), name, site.hostAndPort());
     }
 
-    /** Kills the postmaster and all its children with SIGKILL and waits until they are gone; the data stays. */
+    /** Kills the postmaster and all its children with SIGKILL and waits for them to exit. The data is kept. */
     public synchronized void crash() {
-        // Stopped first: a child that is forked between the look and the kill would live on, and no server start again.
+        // SIGSTOP first: a child forked between the listing and the kill would survive and prevent a restart.
         processes().forEach(handle -> signal(handle.pid(), "STOP"));
         List<ProcessHandle> all = processes();
         all.forEach(ProcessHandle::destroyForcibly);
@@ -161,12 +161,12 @@ public final class LocalPostgres implements PostgresServer {
         postmaster = null;
     }
 
-    /** Whether the postmaster runs. */
+    /** Whether the postmaster is running. */
     public synchronized boolean isAlive() {
         return postmaster != null && postmaster.isAlive();
     }
 
-    /** The postmaster and all its children at this moment. */
+    /** Returns the postmaster and its current children. */
     public synchronized List<ProcessHandle> processes() {
         Process running = running();
         try (Stream<ProcessHandle> children = running.descendants()) {
@@ -174,7 +174,7 @@ public final class LocalPostgres implements PostgresServer {
         }
     }
 
-    /** Stops in order (fast shutdown): open sessions are ended, prepared transactions stay prepared. */
+    /** Performs a fast shutdown: open sessions are terminated, and prepared transactions stay prepared. */
     public synchronized void stop() {
         Process running = running();
         signal(running.pid(), "INT");
@@ -182,7 +182,7 @@ public final class LocalPostgres implements PostgresServer {
         postmaster = null;
     }
 
-    /** Starts the stopped or killed server again, on the same data and port, and waits until it answers. */
+    /** Restarts the stopped or killed server with the same data and port, and waits until it accepts connections. */
     public synchronized void restart() {
         if (postmaster != null && postmaster.isAlive()) {
             throw new IllegalStateException("PostgreSQL is running");
@@ -271,7 +271,7 @@ public final class LocalPostgres implements PostgresServer {
         }
     }
 
-    /** PostgreSQL refuses to run as root; in a user namespace without a mapping it is nobody instead. */
+    /** PostgreSQL refuses to run as root. In a user namespace without a mapping, it runs as the user {@code nobody}. */
     private ProcessBuilder command(String binary, String... arguments) {
         List<String> words = new ArrayList<>(site.prefix());
         if (System.getProperty("user.name").equals("root")) {

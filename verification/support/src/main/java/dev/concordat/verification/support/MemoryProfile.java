@@ -15,8 +15,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the memory of a JVM with the serial collector is made of, at some moments. Each look stops it for a full collection, so a profile
- * is taken apart from the figures that it explains. Not thread-safe.
+ * Samples the memory usage of a JVM that uses the serial collector. Each sample pauses the JVM for a full collection,
+ * so take a profile separately from the benchmark that it explains. Not thread-safe.
  */
 public final class MemoryProfile {
 
@@ -28,16 +28,17 @@ public final class MemoryProfile {
     private final ProcessHandle jvm;
     private final Map<String, Look> looks = new LinkedHashMap<>();
 
-    /** No look is taken yet. */
+    /** Creates a profile without samples. */
     public MemoryProfile(ProcessHandle jvm) {
         this.jvm = jvm;
     }
 
     /**
-     * All in MiB.
+     * One sample, with all sizes in MiB.
      *
-     * @param old what has outlived the collections of young objects, dead or alive
-     * @param alive by class
+     * @param resident the resident set size
+     * @param old the used part of the old generation, including garbage
+     * @param alive the size of the live objects, by class
      */
     private record Look(double resident, double old, Map<String, Double> alive) {
 
@@ -50,7 +51,7 @@ public final class MemoryProfile {
         }
     }
 
-    /** What a process holds, in MiB. Only Linux tells; not a number elsewhere. */
+    /** Returns the resident set size of a process in MiB, or NaN on systems other than Linux. */
     public static double resident(ProcessHandle process) {
         try (Stream<String> status = Files.lines(Path.of("/proc", Long.toString(process.pid()), "status"))) {
             return status.filter(line -> line.startsWith("VmRSS:"))
@@ -63,9 +64,9 @@ public final class MemoryProfile {
     }
 
     /**
-     * Adds a column.
+     * Takes a sample, which becomes a column of the table.
      *
-     * @throws IllegalStateException if the JVM does not answer, or has another collector
+     * @throws IllegalStateException if the JVM does not respond or uses another collector
      */
     public void look(String when) throws IOException, InterruptedException {
         double resident = resident(jvm);
@@ -81,7 +82,7 @@ public final class MemoryProfile {
         looks.put(when, new Look(resident, Long.parseLong(old.group(1)) / KIBI, alive));
     }
 
-    /** A table in Markdown, with the classes that have grown most since the first look. There must have been one. */
+    /** Returns a Markdown table with the classes that have grown most since the first sample, which must exist. */
     public String markdown(String title) {
         return "### Memory: " + title + "\n\n| MiB | " + String.join(" | ", looks.keySet()) + " |\n|---|"
                 + "---|".repeat(looks.size()) + "\n"

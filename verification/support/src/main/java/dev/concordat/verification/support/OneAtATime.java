@@ -9,24 +9,24 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Work that builds and tests beside each other must not do at once: held by a file, which stays. */
+/** Runs work under a file lock, to serialize it across parallel builds and tests. The lock file is not deleted. */
 public final class OneAtATime {
 
-    /** What makes threads wait for each other: a JVM may ask only once at a time for the lock of a file. */
+    /** One monitor per file, because a JVM may have only one request for a file's lock at a time. */
     private static final Map<Path, Object> HELD = new ConcurrentHashMap<>();
 
     private OneAtATime() {}
 
-    /** What may fail as files do. */
+    /** Work that may throw an {@link IOException}. */
     @FunctionalInterface
     public interface Work<T> {
         T run() throws IOException;
     }
 
     /**
-     * Waits until nobody else is at it, in this JVM or another one, and does the work.
+     * Acquires the lock, waiting for other threads and JVMs, and runs the work.
      *
-     * @param file made if it is not there, with its directory
+     * @param file the lock file; it and its directory are created if missing
      */
     public static <T> T run(Path file, Work<T> work) throws IOException {
         Path one = file.toAbsolutePath().normalize();

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The planner's cost estimate for a query, which alone decides whether PostgreSQL JIT-compiles it. */
+/** Reads the planner's cost estimate for a query, which alone decides whether PostgreSQL JIT-compiles it. */
 public final class PlanCost {
 
     /** PostgreSQL's default for {@code jit_above_cost}. */
@@ -19,7 +19,7 @@ public final class PlanCost {
 
     private PlanCost() {}
 
-    /** Of the generic plan, which a statement with JDBC placeholders gets after some executions. */
+    /** Returns the cost of the generic plan, which a statement with JDBC placeholders gets after some executions. */
     public static double generic(Connection connection, String sql) throws SQLException {
         AtomicInteger count = new AtomicInteger();
         String numbered = Pattern.compile("\\?").matcher(sql).replaceAll(found -> "\\$" + count.incrementAndGet());
@@ -33,7 +33,7 @@ public final class PlanCost {
         }
     }
 
-    /** Of a statement without placeholders. */
+    /** Returns the cost of a statement without placeholders. */
     public static double of(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement();
                 ResultSet plan = statement.executeQuery("explain " + sql)) {

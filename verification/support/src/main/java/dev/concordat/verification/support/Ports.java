@@ -10,24 +10,24 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Ports of the loopback address, for processes that are stopped and started again. Thread-safe. */
+/** Allocates loopback ports for processes that are stopped and restarted. Thread-safe. */
 public final class Ports {
 
-    /** Below those that systems give to outgoing connections, so that none of these takes one while its process is down. */
+    /** The range lies below the ephemeral ports, so no outgoing connection takes a port while its process is down. */
     private static final int FIRST = 15_000;
 
     private static final int BEYOND = 32_000;
     private static final int TRIES = 100;
 
     /**
-     * Tests run beside each other, in other JVMs too, and a port whose process is not started yet looks free. So whoever
-     * was given one holds it in UDP, which nobody uses here, until its JVM ends.
+     * Reservations of the allocated ports. Tests run in parallel, also in other JVMs, and a port appears free until its
+     * process starts. The allocating JVM therefore binds the same UDP port, which is otherwise unused, until it exits.
      */
     private static final Queue<DatagramSocket> GIVEN = new ConcurrentLinkedQueue<>();
 
     private Ports() {}
 
-    /** A port that nobody listens on at this moment, and that nobody is given while this JVM lives. */
+    /** Returns a port that is currently unused and is not allocated again while this JVM runs. */
     public static int free() {
         for (int i = 0; i < TRIES; i++) {
             int port = ThreadLocalRandom.current().nextInt(FIRST, BEYOND);
@@ -46,7 +46,7 @@ public final class Ports {
         }
     }
 
-    /** Whether nobody listens on that port at this moment. */
+    /** Whether no process currently listens on the port. */
     public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);

@@ -22,7 +22,9 @@ final class PostgresBinaries {
 
     private PostgresBinaries() {}
 
-    /** The directory that holds {@code bin/initdb} and {@code bin/postgres}; see {@link InstalledPostgres}. */
+    /**
+     * Returns the directory that contains {@code bin/initdb} and {@code bin/postgres}; see {@link InstalledPostgres}.
+     */
     static Path unpacked() throws IOException {
         Optional<Path> installed = InstalledPostgres.selected();
         return installed.isPresent() ? installed.get() : bundled();
@@ -43,14 +45,17 @@ final class PostgresBinaries {
         return home;
     }
 
-    /** The jar's file name carries the version. */
+    /** Reads the version from the jar's file name. */
     private static String versionOf(URL archive) {
         String url = archive.toString();
         int jar = url.lastIndexOf(".jar");
         return jar < 0 ? "unknown" : url.substring(url.lastIndexOf('-', jar) + 1, jar);
     }
 
-    /** Into a neighbour first: several JVMs may unpack at once, and a half unpacked home must never be used. */
+    /**
+     * Unpacks into a sibling directory and renames it, because several JVMs may unpack concurrently and a partial
+     * installation must never be used.
+     */
     private static void unpack(URL archive, Path home) throws IOException {
         Path fresh = Files.createTempDirectory(home.getParent(), home.getFileName() + ".");
         try (InputStream raw = archive.openStream();

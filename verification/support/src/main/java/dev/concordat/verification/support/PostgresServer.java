@@ -3,25 +3,26 @@ package dev.concordat.verification.support;
 import org.testcontainers.DockerClientFactory;
 
 /**
- * A real PostgreSQL 17 with two-phase commit switched on ({@code max_prepared_transactions}) and durable commits
- * ({@code fsync} and {@code synchronous_commit} on): a container where a Docker engine answers, a local process
+ * A real PostgreSQL 17 server with two-phase commit enabled ({@code max_prepared_transactions}) and durable commits
+ * ({@code fsync} and {@code synchronous_commit} on). It is a container if Docker is available, and a local process
  * otherwise. {@link InstalledPostgres} selects another version or build. Thread-safe.
  */
 public interface PostgresServer extends AutoCloseable {
 
     /**
-     * The one server of this JVM, started by the first caller and ended with the JVM.
+     * Returns this JVM's shared server, which starts on first use and stops with the JVM.
      *
-     * @throws IllegalStateException if neither a container nor a local process can be started; the message says why
+     * @throws IllegalStateException if neither a container nor a local process can be started; the message gives the
+     *     reason
      */
     static PostgresServer shared() {
         return Shared.SERVER;
     }
 
-    /** Creates an empty database with a name of its own, never reused within the server. */
+    /** Creates an empty database with a name that is never reused on this server. */
     Database createDatabase();
 
-    /** Ends the server and deletes its data; calling it again does nothing. */
+    /** Stops the server and deletes its data. Idempotent. */
     @Override
     void close();
 

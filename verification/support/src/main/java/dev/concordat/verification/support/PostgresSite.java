@@ -5,14 +5,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a PostgreSQL server runs.
+ * The address and directories of a PostgreSQL server.
  *
- * @param prefix words before its commands, of programs that become the command itself, such as {@code env}
- * @param address on which it listens
- * @param port on that address
- * @param directory for its data, which must not be there yet; null for one below the temporary directory
- * @param log for what it has to say, for a server whose data lies on a disk that may be full; null for one beside its data
- * @param clients the network whose members are let in with a password or none, beside this machine; null for nobody
+ * @param prefix wrapper programs that exec the server's commands, such as {@code env}
+ * @param address the listen address
+ * @param port the listen port
+ * @param directory the directory for the data, which must not exist yet; null for a temporary directory
+ * @param log the log file, for a server whose data disk may be full; null to log next to the data
+ * @param clients the network that is trusted without a password check, in addition to this machine; null for none
  */
 public record PostgresSite(
         List<String> prefix,
@@ -26,7 +26,7 @@ public record PostgresSite(
         prefix = List.copyOf(prefix);
     }
 
-    /** On the loopback address. */
+    /** Returns a site on the loopback address. */
     public static PostgresSite local(int port) {
         return new PostgresSite(List.of(), "127.0.0.1", port, null, null, null);
     }

@@ -8,14 +8,15 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends processes and deletes a directory when this JVM ends, in whatever way: a tiny shell holds the other end of a
- * pipe and acts when the pipe breaks, so that {@code kill -9} of this JVM leaves nothing behind either. Thread-safe.
+ * Kills child processes and deletes a directory when this JVM exits, for any reason. A small shell script holds the
+ * other end of a pipe and cleans up when the pipe closes, so even {@code kill -9} of this JVM leaves nothing behind.
+ * Thread-safe.
  */
 public final class ProcessLeash implements AutoCloseable {
 
     /**
-     * Lines are {@code +pid} and {@code -pid}; the terminal's Ctrl-C reaches the shell too and must not end it. Children go first:
-     * a JVM that writes down what it learnt has another one do it.
+     * Reads lines of the form {@code +pid} and {@code -pid}. Signals are ignored because the terminal's Ctrl-C also
+     * reaches the shell. Children are killed first, because a JVM forks another JVM to write its AOT cache.
      */
     private static final String SCRIPT = """
             trap '' INT TERM HUP
@@ -43,7 +44,7 @@ public final class ProcessLeash implements AutoCloseable {
     /**
      * Starts the shell.
      *
-     * @param directory deleted once the processes are gone
+     * @param directory the directory to delete after the processes are killed
      */
     public static ProcessLeash around(Path directory) {
         try {
@@ -56,13 +57,13 @@ public final class ProcessLeash implements AutoCloseable {
         }
     }
 
-    /** Puts a process on the leash until it ends of itself. */
+    /** Registers a process for cleanup until it exits. */
     public void hold(Process process) {
         tell('+', process.pid());
         var unused = process.onExit().thenRun(() -> tell('-', process.pid()));
     }
 
-    /** Kills what is still held, deletes the directory and waits for both, at most some seconds. */
+    /** Kills the registered processes, deletes the directory and waits up to 10 seconds for both. */
     @Override
     public void close() {
         try {
@@ -86,7 +87,7 @@ public final class ProcessLeash implements AutoCloseable {
                 pipe.write((verb + Long.toString(pid) + "\n").getBytes(StandardCharsets.US_ASCII));
                 pipe.flush();
             } catch (IOException e) {
-                // The leash was closed meanwhile: everything that it held is ended already.
+                // The leash was closed concurrently, so its processes are already killed.
             }
         }
     }

@@ -15,9 +15,9 @@ import java.util.stream.Collectors;
 import jdk.jfr.consumer.RecordedEvent;
 
 /**
- * Where the processor time of some JVMs goes under a load, by {@link Layer}. Their flight recorders take samples by the time that a
- * thread computes, in the kernel too (JEP 509: Java 25 on Linux; elsewhere all of it is "not sampled"). That slows them down, so a
- * profile is taken after the figures that it explains.
+ * Profiles the CPU time of several JVMs under load, by {@link Layer}. Their flight recorders sample by thread CPU time,
+ * including kernel time (JEP 509: Java 25 on Linux; elsewhere all time is reported as "not sampled"). Sampling slows
+ * the JVMs down, so take a profile after the benchmark that it explains.
  */
 public final class Profile {
 
@@ -27,14 +27,14 @@ public final class Profile {
 
     private Profile() {}
 
-    /** What keeps them busy. */
+    /** The load to profile. */
     @FunctionalInterface
     public interface Load {
-        /** Returns how many operations it has made. */
+        /** Runs the load and returns the number of operations. */
         double run() throws InterruptedException;
     }
 
-    /** Of one JVM, for all operations; times in microseconds. */
+    /** The totals of one JVM for all operations, with times in microseconds. */
     private record Column(Usage used, Map<Layer, Double> layers) {
 
         double notSampled() {
@@ -44,10 +44,10 @@ public final class Profile {
     }
 
     /**
-     * Runs the load twice, first for the recorders to warm up.
+     * Runs the load twice and profiles the second run. The first run warms up the recorders.
      *
-     * @param jvms by the headings of their columns
-     * @return a table in Markdown: microseconds for one operation
+     * @param jvms the JVMs, by column heading
+     * @return a Markdown table of microseconds per operation
      */
     public static String of(String title, Map<String, ProcessHandle> jvms, Load load)
             throws IOException, InterruptedException {
@@ -71,16 +71,16 @@ public final class Profile {
     }
 
     /**
-     * Where a JVM's processor time has gone since it began, by its threads: with a flight recorder from the start Java would do without
-     * its ahead-of-time cache.
+     * Breaks down a JVM's CPU time since startup by thread. It does not use the flight recorder, because recording from
+     * startup would disable the AOT cache.
      *
-     * @return a table in Markdown
+     * @return a Markdown table
      */
     public static String ofStart(String title, Usage used) {
         Map<String, Duration> rows = new LinkedHashMap<>();
         Predicate<String> main = name -> name.equals("java");
         rows.put("main thread: Spring, Tomcat, opening the log or the database", used.cpuOf(main));
-        // Their names begin with that of the node, and Linux cuts off the rest.
+        // Ratis thread names start with the node id, and Linux truncates the rest.
         rows.put("threads of Ratis: reading and applying the log", used.cpuOf(name -> name.matches("n\\d+[-@].*")));
         rows.put("compilers", used.compiling());
         rows.put("collector", used.collecting());

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 /**
  * One way in which a user might write the name of a property.
  *
+ * @param key the name as written
  * @param environment whether the key is an environment variable
  * @param documented whether the manual promises this spelling, so that reporting it is not enough
  */
@@ -15,7 +16,10 @@ public record Spelling(String key, boolean environment, boolean documented) {
 
     private static final Pattern DASH = Pattern.compile("-(.)");
 
-    /** Dots, dashes, underscores and camel case between any two words, environment variables, lists and maps. */
+    /**
+     * Returns variants of a name: dots, dashes, underscores or camel case between any two words, environment variables,
+     * and list and map keys.
+     */
     public static List<Spelling> of(String name, boolean list) {
         String variable = name.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
         List<Spelling> all = new ArrayList<>(List.of(

@@ -13,25 +13,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * An executable jar of Spring Boot, mostly the coordinator's, laid out so that a start takes half of the CPU time: unpacked, and
- * with what Java learnt before (its ahead-of-time cache). Tests start dozens of processes, and most of what they compute is
- * starts.
+ * A Spring Boot executable jar, usually the coordinator's, that is extracted and has an ahead-of-time (AOT) cache. This
+ * halves the CPU time of startup, which dominates tests that start dozens of processes.
  *
- * @param jar to be named after {@code -jar}
- * @param options of the JVM that belong to it
+ * @param jar the argument of {@code -jar}
+ * @param options the JVM options that this jar needs
  */
 public record UnpackedJar(Path jar, List<String> options) {
 
-    /** Set by the build for integration tests; without it, everything starts the jar as it is shipped. */
+    /** The system property that the build sets for integration tests. Without it, jars are started as shipped. */
     private static final String WANTED = "quick.start";
 
-    /** For many JVMs on a small machine; not for measuring. A cache is for the same collector and compilers. */
+    /**
+     * JVM options for running many JVMs on a small machine, not for benchmarks. An AOT cache is valid only for the same
+     * collector and JIT compilers.
+     */
     public static final List<String> SMALL =
             List.of("-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:+UseSerialGC", "-Xmx256m");
 
     private static final String QUIET = "-Xlog:aot=off";
 
-    /** What is compiled meanwhile will be compiled at once later: that is what is called 10 times then, and not 200 times. */
+    /**
+     * Lowers the compile threshold from 200 calls to 10 during training, because methods that are compiled then are
+     * compiled immediately in later runs.
+     */
     private static final String CALLED_OFTEN = "-XX:CompileThresholdScaling=0.05";
 
     private static final String OF_A_START = "start.aot";
@@ -41,16 +46,16 @@ public record UnpackedJar(Path jar, List<String> options) {
         options = List.copyOf(options);
     }
 
-    /** Whether jars are to be laid out at all. */
+    /** Whether jars should be extracted and cached. */
     public static boolean isWanted() {
         return Boolean.getBoolean(WANTED);
     }
 
     /**
-     * The coordinator's jar, with what Java learnt from a start of it. Made by the first who asks, beside the jar, once for each
-     * build of it; others wait, in other JVMs too.
+     * Returns the coordinator's jar with an AOT cache of its startup. The first caller creates the cache next to the
+     * jar, once per build. Other callers wait, also in other JVMs.
      *
-     * @throws IllegalStateException if the jar cannot be unpacked, or does not start; the message has what it said
+     * @throws IllegalStateException if the jar cannot be unpacked or does not start; the message contains its output
      */
     public static UnpackedJar of(Path jar) {
         if (!isWanted()) {
@@ -70,7 +75,7 @@ public record UnpackedJar(Path jar, List<String> options) {
         return unpacked.with(OF_A_START);
     }
 
-    /** The jar unpacked, and nothing learnt yet. */
+    /** Returns the extracted jar, without an AOT cache. */
     public static UnpackedJar unpacked(Path jar) {
         Path built = jar.toAbsolutePath().normalize();
         Path home = built.resolveSibling("quick");
@@ -79,14 +84,14 @@ public record UnpackedJar(Path jar, List<String> options) {
                 Path directory = home.resolve(Files.size(built) + "-"
                         + Files.getLastModifiedTime(built).toMillis());
                 if (!Files.exists(directory)) {
-                    // Earlier builds, of 130 MB each, and what was left half made.
+                    // Delete earlier builds, 130 MB each, and incomplete extractions.
                     for (File old :
                             Objects.requireNonNullElse(home.toFile().listFiles(File::isDirectory), new File[0])) {
                         Directories.delete(old.toPath());
                     }
                     Path draft = Files.createDirectory(home.resolve("draft"));
                     run(draft, List.of("-Djarmode=tools", "-jar", built.toString(), "extract", "--destination", "."));
-                    // A cache knows the jar by its path, so it is made where it stays.
+                    // An AOT cache identifies the jar by its path, so it is created only in the final location.
                     Files.move(draft, directory, StandardCopyOption.ATOMIC_MOVE);
                 }
                 return new UnpackedJar(directory.resolve(built.getFileName()), List.of());
@@ -96,16 +101,19 @@ public record UnpackedJar(Path jar, List<String> options) {
         }
     }
 
-    /** What stands between the options of the JVM and the arguments of the coordinator. */
+    /** Returns the part of the command line between the JVM options and the application arguments. */
     public List<String> words() {
         return Stream.concat(options.stream(), Stream.of("-jar", jar.toString()))
                 .toList();
     }
 
-    /** The same, but its JVM learns, and writes that down when it ends in order, which takes seconds; see {@link #keep}. */
+    /**
+     * Returns this jar set up for a training run. Its JVM writes the AOT cache during a graceful shutdown, which takes
+     * seconds; see {@link #keep}.
+     */
     public UnpackedJar learning(String cache) {
         try {
-            // Of somebody who was killed while he wrote it.
+            // Remove the leftovers of a JVM that was killed while writing the cache.
             Files.deleteIfExists(draft(cache));
             Files.deleteIfExists(draft(cache + ".config"));
         } catch (IOException e) {
@@ -114,7 +122,7 @@ public record UnpackedJar(Path jar, List<String> options) {
         return new UnpackedJar(jar, List.of("-XX:AOTCacheOutput=" + draft(cache), QUIET, CALLED_OFTEN));
     }
 
-    /** Keeps what a JVM has written down, as a cache of that name. */
+    /** Publishes the output of a training run as the cache with the given name. */
     public void keep(String cache) throws IOException {
         Files.move(draft(cache), kept(cache), StandardCopyOption.ATOMIC_MOVE);
     }
@@ -123,12 +131,15 @@ public record UnpackedJar(Path jar, List<String> options) {
         return Files.exists(kept(cache));
     }
 
-    /** The same with a cache of that name. With an agent the JVM leaves it, and would say so where the output is the program's. */
+    /**
+     * Returns this jar set up to use the named cache. AOT logging is off, because a JVM with an agent ignores the cache
+     * and would report that in the program's output.
+     */
     public UnpackedJar with(String cache) {
         return new UnpackedJar(jar, List.of("-XX:AOTCache=" + kept(cache), QUIET));
     }
 
-    /** Another Java cannot use it, not even one of the same version from somebody else. */
+    /** The file name includes the JVM's version and vendor, because no other JVM build can use the cache. */
     private Path kept(String cache) {
         String maker = Integer.toHexString(
                 System.getProperty("java.vendor.version", "").hashCode());
@@ -143,7 +154,7 @@ public record UnpackedJar(Path jar, List<String> options) {
         return jar.resolveSibling(name);
     }
 
-    /** A start that ends as soon as everything is made, in a directory of its own. */
+    /** Performs a training run in a temporary directory. The application exits as soon as its beans are created. */
     private void practise() throws IOException {
         Path directory = Files.createTempDirectory("concordat-quick-");
         try {

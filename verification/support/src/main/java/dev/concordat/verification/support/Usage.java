@@ -11,7 +11,10 @@ import java.util.Objects;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** What a JVM has used, as the system counts it. Of single threads only Linux tells: elsewhere they seem to have used nothing. */
+/**
+ * The CPU usage of a JVM, as reported by the operating system. Per-thread values are available only on Linux, and are
+ * zero elsewhere.
+ */
 public final class Usage {
 
     /** Linux counts in hundredths of a second. */
@@ -26,9 +29,12 @@ public final class Usage {
     private final Map<String, OfThread> threads;
 
     /**
-     * @param name its first 15 characters
-     * @param waits how often it has given up its processor
-     * @param queued how long it could have run, had a processor been free
+     * The usage of one thread.
+     *
+     * @param name the first 15 characters of the thread's name
+     * @param cpu the CPU time
+     * @param waits the number of voluntary context switches
+     * @param queued the time spent runnable but waiting for a CPU
      */
     record OfThread(String name, Duration cpu, long waits, Duration queued) {
 
@@ -44,7 +50,7 @@ public final class Usage {
         this.threads = threads;
     }
 
-    /** Since the process began. */
+    /** Returns the usage since the process started. */
     public static Usage of(ProcessHandle process) {
         Map<String, OfThread> threads = new HashMap<>();
         File[] all = new File("/proc/" + process.pid() + "/task").listFiles();
@@ -54,7 +60,10 @@ public final class Usage {
         return new Usage(process.info().totalCpuDuration().orElse(Duration.ZERO), threads);
     }
 
-    /** Processor time of its children that have ended, which no list of processes has any more. Only Linux tells; zero elsewhere. */
+    /**
+     * Returns the CPU time of the process's exited children, which no longer appear in a process list. Zero on systems
+     * other than Linux.
+     */
     public static Duration ofEndedChildren(ProcessHandle process) {
         try {
             String[] fields = afterName(Files.readString(Path.of("/proc/" + process.pid() + "/stat")));
@@ -95,7 +104,10 @@ public final class Usage {
         }
     }
 
-    /** What has come to an earlier one of the same process. Threads that have ended meanwhile are in {@link #cpu} only. */
+    /**
+     * Returns the usage since an earlier reading of the same process. Threads that have exited in between count only in
+     * {@link #cpu}.
+     */
     public Usage since(Usage before) {
         Map<String, OfThread> added = new HashMap<>();
         threads.forEach((id, now) -> {
@@ -107,17 +119,17 @@ public final class Usage {
         return new Usage(cpu.minus(before.cpu), added);
     }
 
-    /** Processor time of all threads. */
+    /** Returns the CPU time of all threads. */
     public Duration cpu() {
         return cpu;
     }
 
-    /** The part of it in which code was compiled. */
+    /** Returns the CPU time of the JIT compilers. */
     public Duration compiling() {
         return cpuOf(name -> name.contains("CompilerThre"));
     }
 
-    /** The part in which garbage was collected, by the serial collector or by G1. */
+    /** Returns the CPU time of garbage collection, for the serial collector or G1. */
     Duration collecting() {
         return cpuOf(name -> name.equals("VM Thread") || name.startsWith("GC Thread") || name.startsWith("G1 "));
     }
@@ -126,7 +138,7 @@ public final class Usage {
         return sum(name, OfThread::cpu);
     }
 
-    /** How long they have waited for a processor. */
+    /** Returns how long the matching threads have waited for a CPU. */
     Duration queuedOf(Predicate<String> name) {
         return sum(name, OfThread::queued);
     }

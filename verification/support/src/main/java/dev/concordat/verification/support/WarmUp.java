@@ -6,21 +6,25 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * Load until JVMs have compiled what it runs. They do so for minutes, on the processors that are measured, and for the longer the slower
- * the machine is. Throughput alone does not tell when that is over: on a machine that others use too it goes up and down by more.
+ * Runs a load until the JVMs have JIT-compiled its code. Compilation takes minutes, longer on a slow machine, and uses
+ * the CPUs that are being measured. Throughput alone does not show when it is finished, because it fluctuates more than
+ * that on a shared machine.
  */
 public final class WarmUp {
 
-    /** Before the name of what did not get warm, among figures; the figure is the compilers' part at the end. */
+    /**
+     * The name prefix of the result that records an incomplete warm-up. Its value is the compilers' final share of CPU
+     * time.
+     */
     public static final String NOT_WARM = "not.warm.";
 
-    /** Of the processor time of warm JVMs their compilers take less. */
+    /** The share of CPU time below which the compilers count as quiet. */
     private static final double QUIET = 0.05;
 
-    /** Slices that differ by less say the same. */
+    /** The relative throughput difference up to which two slices agree. */
     private static final double AGREED = 0.1;
 
-    /** Quiet slices in a row: a single one may be a pause of the compilers. */
+    /** The number of consecutive quiet slices required. A single one may be only a pause in compilation. */
     private static final int ENOUGH = 3;
 
     private static final PrintStream OUT = System.out;
@@ -29,25 +33,28 @@ public final class WarmUp {
     private final Figures figures;
 
     /**
-     * @param longest after which one ends anyway
-     * @param figures where that is noted
+     * Creates a warm-up with a time limit.
+     *
+     * @param longest the time after which the warm-up ends even if it is incomplete
+     * @param figures the results file that records an incomplete warm-up
      */
     public WarmUp(Duration longest, Figures figures) {
         this.longest = longest;
         this.figures = figures;
     }
 
-    /** Some seconds of load. */
+    /** A few seconds of load. */
     @FunctionalInterface
     public interface Slice {
-        /** Returns operations a second. */
+        /** Runs the load and returns the operations per second. */
         double run() throws InterruptedException;
     }
 
     /**
-     * Runs slices until the compilers have been quiet for three, of which the last two agree within a tenth, and says how it ended.
+     * Runs slices until the compilers have been quiet for three and the last two agree within 10%, then prints the
+     * result.
      *
-     * @param what letters, digits, commas and spaces
+     * @param what a label of letters, digits, commas and spaces
      */
     public void run(String what, Collection<ProcessHandle> jvms, Slice slice) throws InterruptedException {
         long begin = System.nanoTime();
@@ -77,12 +84,12 @@ public final class WarmUp {
         }
     }
 
-    /** Of each, in their order. */
+    /** Returns the usage of each JVM, in iteration order. */
     public static List<Usage> usages(Collection<ProcessHandle> jvms) {
         return jvms.stream().map(Usage::of).toList();
     }
 
-    /** The compilers' part of what the same JVMs have used between two moments, from 0 to 1. */
+    /** Returns the compilers' share of the CPU time between two readings of the same JVMs, from 0 to 1. */
     public static double compiling(List<Usage> before, List<Usage> after) {
         double compiling = 0;
         double all = 0;

@@ -1,6 +1,6 @@
 /**
- * Real processes for tests and the demo: PostgreSQL servers and a leash that ends them with the JVM that started them.
- * No business of the sample and nothing of Concordat's own lives here.
+ * Infrastructure for tests, benchmarks and the demo: PostgreSQL servers, child processes that exit with the JVM that
+ * started them, certificates and profiling. It contains no logic of the sample or of Concordat itself.
  */
 @NullMarked
 package dev.concordat.verification.support;

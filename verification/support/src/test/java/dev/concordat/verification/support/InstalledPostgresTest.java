@@ -24,7 +24,7 @@ class InstalledPostgresTest {
     }
 
     @Test
-    void aPreferenceFallsBackToTheBundledServerAndASettingDoesNot(@TempDir Path usr) throws IOException {
+    void preferenceFallsBackToBundledServerButSettingDoesNot(@TempDir Path usr) throws IOException {
         Path own = install(usr.resolve("own"), "postgres", "initdb");
 
         assertThat(InstalledPostgres.select(null, true, usr)).isEmpty();

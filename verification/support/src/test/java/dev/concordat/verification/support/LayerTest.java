@@ -16,7 +16,7 @@ class LayerTest {
         "org.apache.ratis.thirdparty.io.netty.Any java.lang.Thread, GRPC",
         "java.util.concurrent.ForkJoinPool java.lang.Thread, THREADS"
     })
-    void aSampleCountsForTheInnermostLayer(String stack, Layer layer) {
+    void attributesSampleToInnermostLayer(String stack, Layer layer) {
         assertThat(Layer.of(Stream.of(stack.split(" ")))).isEqualTo(layer);
     }
 }

@@ -3,7 +3,10 @@ package dev.concordat.verification.support;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A program that holds a process on a leash, says which, and waits to be killed. */
+/**
+ * A test program that registers a child process with a {@link ProcessLeash}, prints its pid and directory, and waits to
+ * be killed.
+ */
 final class LeashHolder {
 
     private LeashHolder() {}

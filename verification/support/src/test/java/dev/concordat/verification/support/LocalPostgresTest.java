@@ -83,7 +83,7 @@ class LocalPostgresTest {
     }
 
     @Test
-    void theSharedServerAnswers() throws SQLException {
+    void sharedServerExecutesQueries() throws SQLException {
         assertThat(value(PostgresServer.shared().createDatabase(), "SELECT 1")).isEqualTo("1");
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class MemoryProfileTest {
 
     @Test
-    void whatHasGrownMostComesFirstAndGarbageIsNotAlive() throws IOException, InterruptedException {
+    void listsLargestGrowthFirstAndExcludesGarbage() throws IOException, InterruptedException {
         assumeTrue(ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:+UseSerialGC"));
         MemoryProfile memory = new MemoryProfile(ProcessHandle.current());
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ProcessLeashTest {
 
     @Test
-    void closingKillsWhatIsHeldAndDeletesTheDirectory(@TempDir Path parent) throws IOException {
+    void closingKillsRegisteredProcessesAndDeletesTheDirectory(@TempDir Path parent) throws IOException {
         Path directory = Files.createDirectory(parent.resolve("data"));
         Files.writeString(directory.resolve("file"), "x");
         ProcessLeash leash = ProcessLeash.around(directory);
@@ -27,7 +27,7 @@ class ProcessLeashTest {
     }
 
     @Test
-    void killingTheHolderKillsWhatItHolds() throws IOException {
+    void killingTheOwningJvmKillsRegisteredProcesses() throws IOException {
         Process holder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.OS;
 class UsageTest {
 
     @Test
-    void whatAChildHasUsedIsNotLostWithIt() throws IOException {
+    void countsCpuTimeOfExitedChildren() throws IOException {
         String script = "(i=0; while [ $i -lt 200000 ]; do i=$((i+1)); done); echo ended; read line";
         Process parent = new ProcessBuilder("sh", "-c", script).start();
         try {

@@ -20,7 +20,7 @@ class WarmUpTest {
     }
 
     @Test
-    void itGoesOnUntilTwoSlicesAgree() throws InterruptedException {
+    void warmUpContinuesUntilTwoSlicesAgree() throws InterruptedException {
         Iterator<Double> rates = List.of(100.0, 100.0, 200.0, 300.0, 310.0, 0.0).iterator();
 
         new WarmUp(Duration.ofMinutes(1), figures).run("it", List.of(), rates::next);
@@ -30,16 +30,16 @@ class WarmUpTest {
     }
 
     @Test
-    void whenItsTimeIsUpItSaysSo() throws InterruptedException {
+    void recordsIncompleteWarmUpAfterTimeLimit() throws InterruptedException {
         new WarmUp(Duration.ofNanos(-1), figures).run("one, of two", List.of(), () -> 1);
 
         assertThat(figures.read()).containsOnlyKeys(WarmUp.NOT_WARM + "one,-of-two");
     }
 
-    /** Known by the names of their threads: with others everything would seem warm at once. */
+    /** Compiler threads are identified by name. If the names changed, every JVM would appear warm immediately. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void theCompilersOfThisJavaAreFound() {
+    void findsCompilerThreadsOfThisJvm() {
         Usage used = Usage.of(ProcessHandle.current());
 
         assertThat(used.compiling()).isPositive().isLessThan(used.cpu());

@@ -14,7 +14,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** The life of a transaction in the core, beside this many others that nobody has delivered yet. */
+/**
+ * Benchmarks a transaction's commit and acknowledgements in the state machine, with a given number of undelivered
+ * transactions in the state.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

@@ -17,7 +17,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** An entry of the log with this many commits of two branches, written once by its origin and read once by each node. */
+/**
+ * Benchmarks the codec for a log entry with a given number of two-branch commits. The originating node encodes an entry
+ * once, and each node decodes it once.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)

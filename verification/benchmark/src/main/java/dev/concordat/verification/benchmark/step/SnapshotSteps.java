@@ -18,7 +18,10 @@ import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 
-/** A snapshot with this many transactions that nobody has delivered yet, written now and then and read at a start. */
+/**
+ * Benchmarks the codec for a snapshot with a given number of undelivered transactions. A node writes snapshots
+ * periodically and reads one at startup.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)

@@ -9,7 +9,7 @@ import dev.concordat.protocol.Vote;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/** Transactions as the sample bank has them: money from one bank to the other. */
+/** Creates benchmark transactions like those of the sample: a transfer from one bank to the other. */
 final class Transfers {
 
     static final BranchId DEBIT = new BranchId("1");
@@ -19,14 +19,14 @@ final class Transfers {
 
     private Transfers() {}
 
-    /** Always the same for the same number. */
+    /** Returns an id that is always the same for the same number. */
     static TransactionId id(int number) {
         return TransactionId.of(
                 NOW,
                 ByteBuffer.allocate(TransactionId.RANDOM_BYTES).putInt(number).array());
     }
 
-    /** Its commit, as an initiator asks for it when both have voted. */
+    /** Returns the commit command that an initiator sends after both branches have voted. */
     static Command.DecideCommit commit(int number) {
         return new Command.DecideCommit(
                 id(number),

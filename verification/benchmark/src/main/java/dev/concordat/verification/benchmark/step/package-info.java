@@ -1,6 +1,6 @@
 /**
- * What single steps of a commit cost, by JMH: the headers between services, an entry of the log, a command of the core. None of
- * them waits for anything; what a whole transaction costs is said by {@link dev.concordat.verification.benchmark.Cost}.
+ * JMH microbenchmarks for single steps of a commit: the headers between services, a log entry and a state machine
+ * command. None of them blocks. {@link dev.concordat.verification.benchmark.Cost} measures whole transactions.
  */
 @NullMarked
 package dev.concordat.verification.benchmark.step;

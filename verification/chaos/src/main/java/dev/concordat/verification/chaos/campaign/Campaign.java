@@ -28,10 +28,10 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/** Plays all rounds: load, faults, heal, judge. */
+/** Executes a chaos run. Each round applies load, injects faults, heals them and verifies the result. */
 final class Campaign {
 
-    /** On a machine that is busy with nine JVMs that start at once. */
+    /** Long enough for a machine on which nine JVMs start concurrently. */
     private static final Duration READY_LIMIT = Duration.ofMinutes(5);
 
     private final Settings settings;
@@ -60,7 +60,7 @@ final class Campaign {
         this.injector = new Injector(bed, new Roles(bed, coordinators), diary);
     }
 
-    /** From starting the processes to the final judgement. */
+    /** Starts the processes, runs the rounds and returns the verified result. */
     Summary run() {
         Summary summary = new Summary(settings);
         long begin = System.nanoTime();
@@ -85,7 +85,7 @@ final class Campaign {
         return summary;
     }
 
-    /** What clients asked and were told, for other checkers. */
+    /** Writes the clients' requests and responses for external checkers. */
     void writeHistories(Path directory) throws IOException {
         HistoryFiles.writeApi(directory, history);
         HistoryFiles.writeBank(directory, transfers.transfers(), audit.reads());

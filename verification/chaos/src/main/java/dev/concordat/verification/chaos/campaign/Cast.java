@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Who plays which role at a moment.
+ * The assignment of the coordinator roles to hosts at one moment.
  *
- * @param leader host of the node that leads, or would if anybody did
- * @param followers those of the other two
+ * @param leader the leader's host, or a stand-in if there is no leader
+ * @param followers the hosts of the other two nodes
  */
 record Cast(String leader, List<String> followers) {
 
-    /** Two hosts of which one sends to the other. */
+    /** A sending and a receiving host. */
     record Pair(Host from, Host to) {}
 
     String name(Target target) {
@@ -31,7 +31,7 @@ record Cast(String leader, List<String> followers) {
         return targets.stream().map(this::name).toList();
     }
 
-    /** The processes of those; this machine has none that could be harmed. */
+    /** Returns the targets' processes. The client target has none that faults can affect. */
     List<Node> nodes(TestBed bed, List<Target> targets) {
         return targets.stream()
                 .filter(target -> target != Target.CLIENT)
@@ -39,7 +39,7 @@ record Cast(String leader, List<String> followers) {
                 .toList();
     }
 
-    /** The hosts of those, without this machine. */
+    /** Returns the targets' hosts, except for this machine. */
     List<Host> hosts(TestBed bed, List<Target> targets) {
         return targets.stream()
                 .filter(target -> target != Target.CLIENT)
@@ -47,7 +47,10 @@ record Cast(String leader, List<String> followers) {
                 .toList();
     }
 
-    /** Each with each; this machine always reaches the databases, where it reads the books. */
+    /**
+     * Returns all sender and receiver pairs, except those of this machine and a database, which it must always be able
+     * to audit.
+     */
     List<Pair> pairs(TestBed bed, List<Target> from, List<Target> to) {
         List<Pair> pairs = new ArrayList<>();
         for (Target sender : from) {

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Runs one campaign and ends with 0 if nothing was violated, 1 if something was, 2 if it could not be run. Evidence is
- * kept in a directory of its own: the schedule, the history as JSON lines, the logs of all processes, the summary.
+ * The entry point of a chaos run. It exits with 0 if nothing was violated, 1 after a violation, and 2 if the run could
+ * not start. Each run has a directory with its schedule, its history as JSON lines, the logs of all processes and the
+ * summary.
  */
 public final class Chaos {
 

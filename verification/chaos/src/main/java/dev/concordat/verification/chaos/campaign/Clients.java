@@ -6,7 +6,7 @@ import dev.concordat.verification.chaos.oracle.TransferLoad;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** Both sorts of clients, running until they are told to stop. */
+/** Runs the transfer clients and the direct coordinator clients until they are stopped. */
 final class Clients {
 
     private static final int TRANSFER_CLIENTS = 5;
@@ -24,7 +24,7 @@ final class Clients {
                 Thread.ofVirtual().start(() -> direct.run(DIRECT_CLIENTS, seed + TRANSFER_CLIENTS, more::get)));
     }
 
-    /** Lets each finish what it is asking, and waits for that. */
+    /** Stops the clients and waits for their current requests to finish. */
     void stop() {
         more.set(false);
         availabilities.forEach(Availability::end);

@@ -4,7 +4,7 @@ import dev.concordat.verification.chaos.oracle.History;
 import java.io.PrintStream;
 import java.util.Map;
 
-/** Tells what is being done, on the terminal and in the history, with the seconds since the beginning. Thread-safe. */
+/** Logs the progress of a run to the terminal and the history, with the elapsed seconds. Thread-safe. */
 final class Diary {
 
     private final PrintStream out;

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Does to the test bed what a step says, and undoes it. Each call lasts as long as its step. Thread-safe. */
+/**
+ * Injects a step's fault into the test bed and then removes it. Each call blocks for the duration of its step.
+ * Thread-safe.
+ */
 final class Injector {
 
     private static final int FREEZE_GUARD_SECONDS = 60;
@@ -32,7 +35,7 @@ final class Injector {
         this.replacement = new Replacement(bed, diary);
     }
 
-    /** From the beginning of the fault to its end. */
+    /** Injects the fault and returns when it has ended. */
     void play(Step step) {
         Cast cast = roles.now();
         String name = step.fault().kind() + "-" + numbers.incrementAndGet();
@@ -212,7 +215,7 @@ final class Injector {
                 .toList();
     }
 
-    /** Both ways, except that this machine refuses nothing. */
+    /** Rejects packets in both directions, except that packets to this machine are dropped instead. */
     private List<PacketRule> rejects(Cast cast, List<Target> side, List<Target> others) {
         List<PacketRule> rules = new ArrayList<>();
         List<Cast.Pair> pairs = new ArrayList<>(cast.pairs(bed, side, others));

@@ -6,12 +6,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Files that a campaign leaves. */
+/** Cleans up the log files of earlier chaos runs. */
 final class OldLogs {
 
     private OldLogs() {}
 
-    /** Deletes the logs of an earlier run of the same campaign: processes append to theirs. */
+    /** Deletes the logs of an earlier run with the same directory, because processes append to their logs. */
     static void discard(Path logs) throws IOException {
         if (!Files.isDirectory(logs)) {
             return;

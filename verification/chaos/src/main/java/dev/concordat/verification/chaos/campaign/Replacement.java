@@ -8,7 +8,7 @@ import dev.concordat.verification.chaos.process.TestBed;
 import java.net.URI;
 import java.util.List;
 
-/** Replaces a coordinator whose disk is gone, one at a time. */
+/** Replaces a coordinator that has lost its disk, one node at a time. */
 final class Replacement {
 
     private final Operator operator = new Operator(Sites.OPERATOR_TOKEN);
@@ -20,7 +20,7 @@ final class Replacement {
         this.diary = diary;
     }
 
-    /** From the death of the node on that host until its successor has its vote. */
+    /** Kills the node on the given host, and returns when its successor is a voter. */
     synchronized void replace(String slot) {
         Node node = bed.node(slot);
         Identity old = bed.coordinators().identityAt(slot);

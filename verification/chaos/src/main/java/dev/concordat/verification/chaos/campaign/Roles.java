@@ -7,7 +7,7 @@ import dev.concordat.verification.chaos.process.TestBed;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds out who leads. */
+/** Determines which coordinator is the leader. */
 final class Roles {
 
     private final TestBed bed;
@@ -18,7 +18,9 @@ final class Roles {
         this.coordinators = coordinators;
     }
 
-    /** Who most of the living nodes hold for the leader; the first node where nobody knows. */
+    /**
+     * Returns the current roles, with the leader that most running nodes report, or the first node if none reports one.
+     */
     Cast now() {
         List<String> seen = new ArrayList<>();
         for (String name : Sites.COORDINATORS) {

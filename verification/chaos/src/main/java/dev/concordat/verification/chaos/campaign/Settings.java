@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /**
- * What was asked for.
+ * The settings of a chaos run.
  *
- * @param repository root of the built source tree
- * @param target where evidence is kept, in a directory for each seed or scenario
- * @param schedule which faults come when
- * @param replay the flags that bring the same schedule again
+ * @param repository the root of the built source tree
+ * @param target the output directory, one per seed or scenario
+ * @param schedule the faults and their times
+ * @param replay the flags that reproduce the schedule
  */
 record Settings(Path repository, Path target, Schedule schedule, String replay) {
 
@@ -21,10 +21,10 @@ record Settings(Path repository, Path target, Schedule schedule, String replay) 
     private static final int MOST_TIMES = 1_000;
 
     /**
-     * Reads {@code chaos.*}.
+     * Reads the {@code chaos.*} properties.
      *
-     * @param freshSeed where none is given
-     * @throws IllegalArgumentException if something cannot be read; the message says what
+     * @param freshSeed the seed to use if none is given
+     * @throws IllegalArgumentException if a property is invalid; the message names it
      */
     static Settings of(Properties properties, long freshSeed) {
         Path repository = Path.of(properties.getProperty("chaos.repository", "."));

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What came of a campaign. Not thread-safe. */
+/** The result of a chaos run. Not thread-safe. */
 final class Summary {
 
     private final Settings settings;
@@ -48,7 +48,7 @@ final class Summary {
         return List.copyOf(violations);
     }
 
-    /** As JSON and for people, beside the history and the logs. */
+    /** Writes the summary as JSON and as text, next to the history and the logs. */
     void write(Path directory) {
         Map<String, Object> all = new TreeMap<>(figures);
         all.put("schedule", settings.schedule().name());
@@ -70,7 +70,7 @@ final class Summary {
         }
     }
 
-    /** For people. */
+    /** Returns the summary as readable text. */
     String text() {
         StringBuilder text = new StringBuilder();
         text.append("%s, seed %d, %d rounds judged\n"

@@ -1,4 +1,6 @@
-/** Plays a schedule on the test bed under load, has it judged after each round, and writes down what came of it. */
+/**
+ * Executes chaos runs: applies a fault schedule to the test bed under load, verifies each round and writes the results.
+ */
 @NullMarked
 package dev.concordat.verification.chaos.campaign;
 

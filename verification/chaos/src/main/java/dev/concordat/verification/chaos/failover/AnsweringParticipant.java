@@ -13,14 +13,14 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** A participant without a database: whatever it is told is done. */
+/** A stub participant without a database, which acknowledges every order as done. */
 final class AnsweringParticipant implements AutoCloseable {
 
     private final JsonMapper json = new JsonMapper();
     private final HttpServer server;
     private final String host;
 
-    /** @param host address on which it listens */
+    /** Starts the participant on a free port of the given address. */
     AnsweringParticipant(String host) {
         this.host = host;
         try {

@@ -3,13 +3,14 @@ package dev.concordat.verification.chaos.failover;
 import dev.concordat.protocol.TransactionId;
 
 /**
- * One commit as its client saw it, retries included.
+ * One commit as seen by its client, including retries.
  *
- * @param client which of the clients
- * @param start by the monotonic clock, in nanoseconds
- * @param end likewise
- * @param committed whether the answer was that it is committed
- * @param detail what the answer was, if not
+ * @param client the client's index
+ * @param transaction the transaction id
+ * @param start the start time by the monotonic clock, in nanoseconds
+ * @param end the end time by the same clock
+ * @param committed whether the response was "committed"
+ * @param detail the response, to diagnose other outcomes
  */
 record Call(int client, TransactionId transaction, long start, long end, boolean committed, String detail) {
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Asks again for what was acknowledged (S5). */
+/** Verifies that acknowledged commits are durable, by querying their outcomes again (S5). */
 final class CommitCheck {
 
     private static final int AT_ONCE = Limits.MAX_INQUIRIES;
@@ -23,7 +23,7 @@ final class CommitCheck {
         this.coordinators = coordinators;
     }
 
-    /** Every commit among the calls must still be one. */
+    /** Checks that every acknowledged commit among the calls is still committed. */
     void check(List<Call> calls) {
         List<Inquiry> acknowledged = calls.stream()
                 .filter(Call::committed)

@@ -16,12 +16,12 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that commit one transaction after the other with the starter's own client and its default settings: a list of
- * one prepared branch, decided by one entry of the log.
+ * Clients that commit transactions in a loop, using the starter's client with its default settings. Each commit lists
+ * one prepared branch and is decided by one log entry.
  */
 final class Committers implements AutoCloseable {
 
-    /** As {@code concordat.coordinator.decision-budget} by default. */
+    /** The default of {@code concordat.coordinator.decision-budget}. */
     private static final Duration BUDGET = Duration.ofSeconds(15);
 
     private final SecureRandom random = new SecureRandom();
@@ -32,9 +32,9 @@ final class Committers implements AutoCloseable {
     private volatile boolean running = true;
 
     /**
-     * Starts them.
+     * Starts the clients.
      *
-     * @param pause of each client between two commits
+     * @param pause each client's pause between two commits
      */
     Committers(List<URI> coordinators, @Nullable String token, String participant, int clients, Duration pause) {
         this.branches = List.of(new BranchRequest("1", "benchmark", Vote.PREPARED.wireName(), participant));
@@ -46,7 +46,7 @@ final class Committers implements AutoCloseable {
                 .toList();
     }
 
-    /** Each has a client of its own, as each service has, and begins at another node. */
+    /** Creates one coordinator client per thread, as each service has its own. Each starts at a different node. */
     private static CoordinatorClient client(List<URI> coordinators, @Nullable String token, int client) {
         List<URI> rotated = IntStream.range(0, coordinators.size())
                 .mapToObj(i -> coordinators.get((client + i) % coordinators.size()))
@@ -77,7 +77,7 @@ final class Committers implements AutoCloseable {
         }
     }
 
-    /** Takes all calls that have ended since the last time. */
+    /** Removes and returns the calls that have finished since the last invocation. */
     List<Call> take() {
         List<Call> taken = new ArrayList<>();
         for (Call call = calls.poll(); call != null; call = calls.poll()) {

@@ -4,14 +4,14 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 
-/** Durations in nanoseconds, sorted; told in milliseconds. */
+/** A sorted sample of durations, stored in nanoseconds and reported in milliseconds. */
 record Distribution(List<Long> sorted) {
 
     static Distribution of(Collection<Long> nanos) {
         return new Distribution(nanos.stream().sorted().toList());
     }
 
-    /** The smallest value that is not exceeded by that share of all (nearest rank). */
+    /** Returns the given quantile by the nearest-rank method. */
     double millis(double share) {
         if (sorted.isEmpty()) {
             return Double.NaN;

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
-/** What is done to the cluster while clients commit. Each returns lines for the report. */
+/** The failover experiments, which disrupt the cluster while clients commit. Each returns lines for the report. */
 final class Experiments {
 
-    /** Before each outage, so that it meets a cluster at work. */
+    /** The wait before each outage, so that it hits a working cluster. */
     private static final Duration CALM = Duration.ofSeconds(1);
 
     private static final Duration SLICE = Duration.ofSeconds(8);
@@ -23,7 +23,7 @@ final class Experiments {
         this.evidence = evidence;
     }
 
-    /** Takes the leader away that many times; measures from the moment on at which it is taken. */
+    /** Disables the leader the given number of times, and measures from the start of each outage. */
     List<String> loseLeader(Outage outage, int times, Committers clients) throws InterruptedException {
         if (times == 0) {
             return List.of();
@@ -64,7 +64,7 @@ final class Experiments {
                 "leader " + outage.name() + ": calls that did not end as committed: " + failed);
     }
 
-    /** Stops each node in order and starts it again, that many rounds. */
+    /** Gracefully stops and restarts each node, for the given number of rounds. */
     List<String> rollingRestart(int rounds, Committers clients) throws InterruptedException {
         if (rounds == 0) {
             return List.of();
@@ -90,7 +90,7 @@ final class Experiments {
                 "rolling restart: calls that did not end as committed: " + failed.size());
     }
 
-    /** Compares three nodes with two, in turns. */
+    /** Compares the performance of three nodes and of two, alternating between them. */
     List<String> oneNodeDown(int turns, Committers clients) throws InterruptedException {
         if (turns == 0) {
             return List.of();

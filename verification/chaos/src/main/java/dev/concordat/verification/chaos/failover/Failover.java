@@ -12,21 +12,22 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Measures what clients notice of the loss of a node: {@code mvn -Pbenchmark verify}. Three coordinators as processes on
- * the loopback address, for isolation on hosts of their own; clients with the starter's own client. Ends with 1 if anything acknowledged was lost.
+ * Measures how the loss of a node affects clients; run it with {@code mvn -Pbenchmark verify}. Three coordinators run
+ * as processes on the loopback address, or on separate hosts for network isolation. The clients use the starter's
+ * client. Exits with 1 if an acknowledged commit was lost.
  */
 final class Failover {
 
     private static final int CLIENTS = 4;
     private static final int NODES = 3;
 
-    /** Of each client, where gaps are measured: the machine is also to start nodes beside them. */
+    /** Each client's pause while gaps are measured, which leaves CPU time for restarting nodes. */
     private static final Duration BETWEEN_COMMITS = Duration.ofMillis(100);
 
-    /** Shown where nobody looks at it. */
+    /** A placeholder token for nodes that do not check one. */
     private static final String NO_TOKEN = "none";
 
-    /** So that the state stays small in a run of any length; the shortest that the contract's clients can live with. */
+    /** The shortest retention that the API's clients tolerate, which keeps the state small in a run of any length. */
     private static final List<String> ARGUMENTS =
             List.of("--concordat.max-lifetime=PT5M", "--concordat.outcome-retention=PT5M");
 
@@ -58,7 +59,7 @@ final class Failover {
         Map<String, List<String>> arguments = Map.of("n1", ARGUMENTS, "n2", ARGUMENTS, "n3", ARGUMENTS);
         StackPlan plan = new StackPlan(repository, target.resolve("logs"), StackPorts.free(NODES), arguments);
         return measure(plan, "127.0.0.1", NO_TOKEN, (cluster, participant, experiments) -> {
-            // A commit now and then for the gaps; as many as there is room for where throughput is compared.
+            // Gaps are measured with paced commits, and throughput with unpaced ones.
             try (Committers clients = clients(cluster, participant, NO_TOKEN, BETWEEN_COMMITS)) {
                 report.addAll(experiments.loseLeader(new Outage.Kill(), times("kills"), clients));
                 report.addAll(experiments.loseLeader(new Outage.Pause(), times("pauses"), clients));
@@ -70,7 +71,7 @@ final class Failover {
         });
     }
 
-    /** Needs network namespaces, and is left out where none are asked for. */
+    /** Runs the isolation experiment, which needs network namespaces. It is skipped if no isolations are requested. */
     private boolean onHosts(Path repository) throws Exception {
         if (times("isolations") == 0) {
             return true;
@@ -99,7 +100,7 @@ final class Failover {
         }
     }
 
-    /** What is measured of one cluster. */
+    /** The experiments to run on one cluster. */
     private interface Measurement {
         void run(FailoverCluster cluster, String participant, Experiments experiments) throws InterruptedException;
     }

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** The coordinators of a plan, and nothing else of it. They end, and their data is deleted, with this JVM. */
+/** Runs only the coordinators of a stack plan. When this JVM exits, they are killed and their data is deleted. */
 final class FailoverCluster implements AutoCloseable {
 
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
@@ -23,7 +23,11 @@ final class FailoverCluster implements AutoCloseable {
     private final List<JavaProcess> nodes;
     private final Cluster cluster;
 
-    /** @param token shown to the nodes; they may want none */
+    /**
+     * Creates the cluster without starting it.
+     *
+     * @param token the bearer token for the nodes, which may not require one
+     */
     FailoverCluster(StackPlan plan, String token) throws IOException {
         Path data = Files.createTempDirectory("concordat-failover-");
         this.leash = ProcessLeash.around(data);
@@ -35,7 +39,7 @@ final class FailoverCluster implements AutoCloseable {
         this.cluster = new Cluster(nodes, token);
     }
 
-    /** Starts all and waits until they are ready. */
+    /** Starts all nodes and waits until they are ready. */
     void start() {
         nodes.forEach(JavaProcess::start);
         nodes.forEach(JavaProcess::awaitReady);

@@ -4,16 +4,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How long clients went without an answer. Pure. */
+/** Computes how long clients went without a successful commit. Pure. */
 final class Gaps {
 
     private Gaps() {}
 
     /**
-     * The longest time between two successive commits of all clients taken together, that ends after {@code from}.
+     * Returns the longest interval between two successive commits of any clients that ends after {@code from}.
      *
-     * @param calls of that time and some before it, in any order
-     * @return nanoseconds
+     * @param calls the calls of that period and some earlier ones, in any order
+     * @return the interval in nanoseconds
      */
     static long ofCluster(List<Call> calls, long from, long to) {
         long longest = 0;
@@ -33,7 +33,7 @@ final class Gaps {
         return Math.max(longest, to - last);
     }
 
-    /** The longest such time of any single client: what the unluckiest one waited. */
+    /** Returns the longest such interval of any single client. */
     static long ofWorstClient(List<Call> calls, long from, long to) {
         return calls.stream().collect(Collectors.groupingBy(Call::client)).values().stream()
                 .map(own -> ofCluster(own, from, to))

@@ -17,7 +17,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A network namespace for each coordinator, so that one of them can be cut off from all others and from the clients. */
+/**
+ * Creates a network namespace for each coordinator, so that one can be isolated from the other nodes and the clients.
+ */
 final class IsolatedHosts implements AutoCloseable {
 
     static final String TOKEN = "benchmark-callers-token";
@@ -37,7 +39,7 @@ final class IsolatedHosts implements AutoCloseable {
         this.firewall = new Firewall(network.inside());
     }
 
-    /** Where the clients are, and the participant. */
+    /** Returns the address of the clients and the participant. */
     String clientAddress() {
         return network.outside().address();
     }
@@ -65,7 +67,7 @@ final class IsolatedHosts implements AutoCloseable {
         return new StackPlan(repository, logs, ports, extra, sites);
     }
 
-    /** All packets to and from the node are lost, for several election timeouts. */
+    /** Returns an outage that drops all packets to and from the node for several election timeouts. */
     Outage isolation() {
         return new Outage() {
             @Override

@@ -3,22 +3,22 @@ package dev.concordat.verification.chaos.failover;
 import dev.concordat.verification.support.JavaProcess;
 import java.time.Duration;
 
-/** One way of losing a node for a while. */
+/** A way to make a node unavailable temporarily. */
 interface Outage {
 
-    /** As it is called on the command line and in the report. */
+    /** Returns the name used on the command line and in the report. */
     String name();
 
-    /** Takes the node away; returns at once. */
+    /** Makes the node unavailable and returns immediately. */
     void begin(JavaProcess node);
 
-    /** How long the node stays away. */
+    /** Returns the duration of the outage. */
     Duration lasts();
 
-    /** Brings it back; returns when it takes part again. */
+    /** Restores the node and returns when it is ready. */
     void end(JavaProcess node);
 
-    /** {@code kill -9}, and a new start. */
+    /** {@code kill -9}, followed by a restart. */
     record Kill() implements Outage {
         @Override
         public String name() {

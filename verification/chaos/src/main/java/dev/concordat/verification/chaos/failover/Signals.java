@@ -3,7 +3,7 @@ package dev.concordat.verification.chaos.failover;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
-/** Sends signals that Java cannot. */
+/** Sends signals that the Java process API does not support. */
 final class Signals {
 
     private Signals() {}

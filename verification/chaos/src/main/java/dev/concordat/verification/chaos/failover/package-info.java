@@ -1,4 +1,4 @@
-/** Measures what a client notices when a coordinator dies, pauses, is cut off or is restarted. */
+/** Measures the effect on clients when a coordinator is killed, paused, isolated or restarted. */
 @NullMarked
 package dev.concordat.verification.chaos.failover;
 

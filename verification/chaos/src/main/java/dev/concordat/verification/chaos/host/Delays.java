@@ -5,12 +5,19 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A program in a host's network that holds the packets of a queue; they pass unharmed once it has ended. */
+/**
+ * Runs a program in a host's network namespace that delays the packets of a netfilter queue. Packets pass normally once
+ * it has exited.
+ */
 public final class Delays implements AutoCloseable {
 
     private final Process process;
 
-    /** @param seed of the times and losses that are drawn */
+    /**
+     * Starts the program.
+     *
+     * @param seed the seed for the random delays and losses
+     */
     public Delays(Tools tools, Host host, int queue, int millis, int jitterMillis, int lossPercent, int seed) {
         List<String> words = new ArrayList<>(host.prefix());
         words.add(tools.netdelay().toString());
@@ -24,7 +31,7 @@ public final class Delays implements AutoCloseable {
         }
     }
 
-    /** So that it can be put on a leash. */
+    /** Returns the process, so that it can be registered for cleanup. */
     public Process process() {
         return process;
     }

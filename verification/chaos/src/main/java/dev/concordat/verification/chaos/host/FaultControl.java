@@ -10,15 +10,15 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 
 /**
- * Tells a process that has {@code faults.c} preloaded how its clock and its disk are to lie; it obeys at once, and a
- * process that is started again obeys as well. Thread-safe.
+ * Controls the clock and disk faults of a process that preloads {@code faults.c}. Changes apply immediately, and also
+ * after the process restarts. Thread-safe.
  */
 public final class FaultControl {
 
-    /** Errors that a disk reports. */
+    /** The error number of a disk I/O error. */
     public static final int EIO = 5;
 
-    /** No error: the flush is left out. */
+    /** Not an error: the flush is skipped. */
     private static final int PRETENDED = -1;
 
     private static final int OFFSET = 0;
@@ -35,8 +35,10 @@ public final class FaultControl {
     private final MappedByteBuffer memory;
 
     /**
-     * @param file shared with the process
-     * @param disk the directory whose files are concerned
+     * Maps the control file into memory.
+     *
+     * @param file the control file, shared with the process
+     * @param disk the directory whose files are affected
      */
     public FaultControl(Tools tools, Path file, Path disk) {
         this.tools = tools;
@@ -51,34 +53,34 @@ public final class FaultControl {
         }
     }
 
-    /** Words before the command of the process. */
+    /** Returns the command prefix that preloads the fault library. */
     public List<String> prefix() {
         return List.of("env", "CHAOS_CONTROL=" + file, "CHAOS_DISK=" + disk, "LD_PRELOAD=" + tools.faults());
     }
 
-    /** The wall clock jumps by so much, and runs so many thousandths of its usual rate from now on. */
+    /** Shifts the wall clock by the offset and sets its rate, in thousandths of the normal rate. */
     public synchronized void clock(int offsetSeconds, int rateThousandths) {
         memory.putLong(SINCE, System.currentTimeMillis() * 1_000_000);
         memory.putLong(RATE, (rateThousandths - 1_000) * 1_000L);
         memory.putLong(OFFSET, offsetSeconds * 1_000_000_000L);
     }
 
-    /** Every flush takes so much longer. */
+    /** Delays every flush by the given time. */
     public synchronized void slowFlush(int millis) {
         memory.putLong(FLUSH_MILLIS, millis);
     }
 
-    /** Every flush reports that error instead; 0 for none. */
+    /** Makes every flush fail with the given error number; 0 disables the fault. */
     public synchronized void failFlush(int error) {
         memory.putLong(FLUSH_ERROR, error);
     }
 
-    /** Every flush succeeds at once, and nothing is flushed. */
+    /** Makes every flush succeed immediately without flushing. */
     public synchronized void pretendFlush() {
         memory.putLong(FLUSH_ERROR, PRETENDED);
     }
 
-    /** Everything is as it was. */
+    /** Removes all faults. */
     public synchronized void heal() {
         clock(0, 1_000);
         slowFlush(0);

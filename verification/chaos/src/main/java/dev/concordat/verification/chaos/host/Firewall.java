@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The packet filters of all hosts: each fault puts its rules in under a name and takes them out again, and what holds is
- * always the sum. This machine's own filter is never touched: what it receives is stopped at the sender. Thread-safe.
+ * Manages the packet filters of all hosts. Each fault adds and removes its rules under a name, and the union of all
+ * rules applies. This machine's own filter is never changed, so packets to it are dropped at the sender. Thread-safe.
  */
 public final class Firewall {
 
@@ -21,19 +21,19 @@ public final class Firewall {
         this.hosts = List.copyOf(hosts);
     }
 
-    /** Puts rules in, in place of those that this fault had. */
+    /** Sets the rules of a fault, replacing its previous ones. */
     public synchronized void put(String fault, List<PacketRule> wanted) {
         rules.put(fault, List.copyOf(wanted));
         load();
     }
 
-    /** Takes the rules of a fault out. */
+    /** Removes the rules of a fault. */
     public synchronized void remove(String fault) {
         rules.remove(fault);
         load();
     }
 
-    /** Takes all rules out. */
+    /** Removes all rules. */
     public synchronized void clear() {
         rules.clear();
         load();
@@ -52,7 +52,7 @@ public final class Firewall {
         }
     }
 
-    /** What iptables-restore reads for that host. */
+    /** Returns the {@code iptables-restore} input for the host. */
     static String table(Host host, List<PacketRule> rules) {
         StringBuilder text = new StringBuilder("*filter\n:INPUT ACCEPT [0:0]\n:OUTPUT ACCEPT [0:0]\n");
         rules.stream().flatMap(rule -> lines(host, rule)).forEach(line -> text.append(line)

@@ -6,9 +6,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Undoes what was done to the machine when it is closed or when this JVM ends, in whatever way: a shell holds the other
- * end of a pipe, collects commands from it and runs them, last one first, when the pipe breaks. Each is tried again for
- * some seconds, since the processes that stand in its way are being ended at the same time. Thread-safe.
+ * Reverts changes to the machine when it is closed or this JVM exits, for any reason. A shell collects cleanup commands
+ * from a pipe and runs them in reverse order when the pipe closes. Each command is retried for a few seconds, because
+ * the processes that block it are being killed concurrently. Thread-safe.
  */
 public final class Guard implements AutoCloseable {
 
@@ -38,7 +38,7 @@ public final class Guard implements AutoCloseable {
         }
     }
 
-    /** Has a shell command run at the end; it must succeed when there is nothing left to do. */
+    /** Registers a shell command for cleanup. It must succeed if there is nothing left to clean up. */
     public synchronized void atEnd(String command) {
         try {
             shell.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
@@ -48,7 +48,7 @@ public final class Guard implements AutoCloseable {
         }
     }
 
-    /** Runs the commands and waits for them, at most a minute. */
+    /** Runs the cleanup commands and waits up to a minute for them. */
     @Override
     public synchronized void close() {
         try {

@@ -3,20 +3,22 @@ package dev.concordat.verification.chaos.host;
 import java.util.List;
 
 /**
- * A network namespace with an address of its own, or the machine itself as the others see it.
+ * A network namespace with its own address, or this machine as seen from the namespaces.
  *
- * @param name as the plan calls it
- * @param address on the bridge
- * @param namespace empty for the machine itself
+ * @param name the host's name in the plan
+ * @param address the address on the bridge
+ * @param namespace the namespace, or empty for this machine
  */
 public record Host(String name, String address, String namespace) {
 
-    /** Whether it is the machine itself. */
+    /** Whether this host is the machine itself. */
     public boolean isOutside() {
         return namespace.isEmpty();
     }
 
-    /** Words before a command that is to run there; the command keeps the process id and sees the same mounts. */
+    /**
+     * Returns the prefix that runs a command on this host. The command keeps the process id and sees the same mounts.
+     */
     public List<String> prefix() {
         return isOutside() ? List.of() : List.of("nsenter", "--net=/run/netns/" + namespace);
     }

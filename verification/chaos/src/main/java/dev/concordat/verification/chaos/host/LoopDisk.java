@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A disk in a file: ext4, mounted by a loop device. Thread-safe. */
+/** An ext4 file system in an image file, mounted through a loop device. Thread-safe. */
 public final class LoopDisk {
 
     private static final String FILLER = "filler";
@@ -24,7 +24,7 @@ public final class LoopDisk {
         this.mount = mount;
     }
 
-    /** A fresh one, mounted there; the {@link Guard} unmounts it. */
+    /** Creates and mounts a new disk. The {@link Guard} unmounts it. */
     public static LoopDisk make(Tools tools, Path image, Path mount, int megabytes, Guard guard) {
         LoopDisk disk = new LoopDisk(tools, image, mount);
         try {
@@ -39,7 +39,7 @@ public final class LoopDisk {
         return disk;
     }
 
-    /** Where its files are. */
+    /** Mounts the disk and returns the mount point. */
     public Path mount() {
         Shell.run("mount", "-o", "loop", image.toString(), mount.toString());
         return mount;
@@ -49,12 +49,12 @@ public final class LoopDisk {
         return mount;
     }
 
-    /** Everything that was not flushed is lost, and nothing can be written from now on. */
+    /** Simulates a power failure: unflushed data is lost, and further writes fail. */
     public void cutPower() {
         Shell.run(tools.powercut().toString(), mount.toString());
     }
 
-    /** Unmounts and mounts it, as a machine does that starts; nobody may use it. */
+    /** Unmounts and mounts the disk, as a reboot does. The disk must not be in use. */
     public void remount() {
         unmount();
         mount();
@@ -78,14 +78,14 @@ public final class LoopDisk {
         Shell.run("mkfs.ext4", "-q", "-F", "-m", "0", "-E", "lazy_itable_init=0,lazy_journal_init=0", image.toString());
     }
 
-    /** Another, empty one takes its place; nobody may use it. */
+    /** Replaces the disk with an empty one. The disk must not be in use. */
     public void replace() {
         unmount();
         format();
         mount();
     }
 
-    /** Takes all the room that is left. */
+    /** Fills all free space. */
     public void fill() {
         Path filler = mount.resolve(FILLER);
         for (long size = room(); size >= BLOCK; size /= 2) {
@@ -96,7 +96,7 @@ public final class LoopDisk {
         }
     }
 
-    /** Gives the room back. */
+    /** Frees the space that {@link #fill} took. */
     public void empty() {
         try {
             Files.deleteIfExists(mount.resolve(FILLER));
@@ -105,7 +105,7 @@ public final class LoopDisk {
         }
     }
 
-    /** Whoever writes waits until {@link #thaw}, or until some seconds have passed, or this JVM has ended. */
+    /** Blocks all writes until {@link #thaw} is called, the given time has passed, or this JVM exits. */
     public synchronized void freeze(int seconds) {
         thaw();
         String script =

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Hosts on one bridge, in a network of this run alone. The {@link Guard} takes it all away again. */
+/** A private network for one run, with hosts on one bridge. The {@link Guard} removes it. */
 public final class Network {
 
     private static final int OUTSIDE = 254;
@@ -31,15 +31,15 @@ public final class Network {
     }
 
     /**
-     * Makes hosts of those names.
+     * Creates a network with the named hosts.
      *
-     * @param id short name of this run, with which everything begins that it makes
+     * @param id the run's short name, which prefixes all created resources
      */
     public static Network of(String id, List<String> names, Guard guard) {
         return new Network(id, freeSubnet(), names, guard);
     }
 
-    /** The host of that name; {@code client} is this machine. */
+    /** Returns the named host; {@code client} is this machine. */
     public Host host(String name) {
         Host host = name.equals(outside.name()) ? outside : hosts.get(name);
         if (host == null) {
@@ -48,17 +48,17 @@ public final class Network {
         return host;
     }
 
-    /** All but this machine. */
+    /** Returns all hosts except this machine. */
     public List<Host> inside() {
         return List.copyOf(hosts.values());
     }
 
-    /** This machine as the hosts see it. */
+    /** Returns this machine as seen from the other hosts. */
     public Host outside() {
         return outside;
     }
 
-    /** All addresses, in the notation with a slash. */
+    /** Returns the subnet in CIDR notation. */
     public String network() {
         return network;
     }

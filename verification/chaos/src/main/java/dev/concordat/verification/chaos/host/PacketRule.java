@@ -1,17 +1,17 @@
 package dev.concordat.verification.chaos.host;
 
-/** What a host does with packets that arrive from another. */
+/** A rule for the packets that a host receives from another. */
 public sealed interface PacketRule {
 
-    /** The host that receives. */
+    /** Returns the receiving host. */
     Host to();
 
-    /** They are lost, all or some of them. */
+    /** Drops the given percentage of packets. */
     record Drop(Host from, Host to, int percent) implements PacketRule {}
 
-    /** They are answered by a reset of the connection. */
+    /** Rejects packets with a TCP reset. */
     record Reject(Host from, Host to) implements PacketRule {}
 
-    /** They are given to a program, wherever they come from. */
+    /** Passes packets from any sender to a netfilter queue. */
     record Queue(Host to, int number) implements PacketRule {}
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The directory of one run, named after it, which says who made it: so a later run can tell what was left over, and
- * takes that away, but leaves alone what another run uses at this moment.
+ * The working directory of one run, which records its owning process. A later run can therefore clean up after dead
+ * runs without touching active ones.
  */
 public final class RunDirectory {
 
@@ -26,7 +26,7 @@ public final class RunDirectory {
         this.path = path;
     }
 
-    /** Takes away what dead runs have left, and makes a new directory. */
+    /** Cleans up after dead runs and creates a new directory. */
     public static RunDirectory make() {
         try {
             for (Path old : old()) {
@@ -43,7 +43,7 @@ public final class RunDirectory {
         }
     }
 
-    /** Short name of the run. */
+    /** Returns the run's short name. */
     public String id() {
         return id;
     }
@@ -74,7 +74,7 @@ public final class RunDirectory {
                 + process.info().startInstant().map(Object::toString).orElse("");
     }
 
-    /** Ends what runs in its networks, then unmounts, then takes networks and directory away. */
+    /** Kills the processes in a run's namespaces, unmounts its disks, and removes its network and directory. */
     private static void clean(Path directory) {
         String id = directory.getFileName().toString().substring(PREFIX.length());
         Shell.run("sh", "-c", """

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the tools of the system. */
+/** Runs system commands. */
 public final class Shell {
 
     private static final int LIMIT_SECONDS = 30;
@@ -14,15 +14,15 @@ public final class Shell {
     private Shell() {}
 
     /**
-     * Runs a command to its end and returns what it printed.
+     * Runs a command to completion and returns its output.
      *
-     * @throws IllegalStateException if it fails, or does not end in time; the message holds what it printed
+     * @throws IllegalStateException if it fails or times out; the message contains its output
      */
     public static String run(String... words) {
         return feed("", List.of(words));
     }
 
-    /** The same with something to read. */
+    /** Like {@link #run}, with the given standard input. */
     static String feed(String input, List<String> words) {
         Process process = start(words);
         try {

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The small programs in C that Java cannot be, compiled where they are needed. */
+/** Compiles and locates the small C programs for faults that Java cannot inject. */
 public final class Tools {
 
     private final Path directory;
@@ -17,7 +17,7 @@ public final class Tools {
         this.directory = directory;
     }
 
-    /** Checks what this machine must have; a sentence for each thing that it lacks. */
+    /** Checks this machine's prerequisites, and returns one sentence for each that is missing. */
     public static List<String> missing() {
         List<String> missing = new ArrayList<>();
         if (!System.getProperty("user.name").equals("root")) {
@@ -42,7 +42,7 @@ public final class Tools {
         }
     }
 
-    /** Compiles them into that directory. */
+    /** Compiles the programs into the given directory. */
     public static Tools compile(Path directory) {
         Tools tools = new Tools(directory);
         tools.compile("powercut.c", "-o", "powercut");
@@ -51,17 +51,17 @@ public final class Tools {
         return tools;
     }
 
-    /** Takes the power from the file system that is mounted there. */
+    /** Returns the program that simulates a power failure of a mounted file system. */
     Path powercut() {
         return directory.resolve("powercut");
     }
 
-    /** Holds packets. */
+    /** Returns the program that delays packets. */
     Path netdelay() {
         return directory.resolve("netdelay");
     }
 
-    /** To be preloaded. */
+    /** Returns the library to preload for clock and disk faults. */
     public Path faults() {
         return directory.resolve("faults.so");
     }

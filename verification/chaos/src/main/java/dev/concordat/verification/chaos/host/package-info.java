@@ -1,6 +1,6 @@
 /**
- * Hosts that this machine makes for itself: network namespaces on a bridge, their packet filters, disks in files, and
- * what can be done to them. Linux, as root. Knows nothing of what runs there.
+ * Virtual hosts on this machine and their faults: network namespaces on a bridge, packet filters and loop disks.
+ * Requires Linux and root, and is independent of the programs that run on the hosts.
  */
 @NullMarked
 package dev.concordat.verification.chaos.host;

@@ -2,32 +2,32 @@ package dev.concordat.verification.chaos.oracle;
 
 import java.time.Duration;
 
-/** The longest time without a final answer while clients were asking. Thread-safe. */
+/** Measures the longest time without a final response while clients were sending requests. Thread-safe. */
 public final class Availability {
 
     private long last = System.nanoTime();
     private long worst;
     private boolean asking;
 
-    /** Clients ask from now on. */
+    /** Records that clients have started sending requests. */
     public synchronized void begin() {
         last = System.nanoTime();
         asking = true;
     }
 
-    /** A client got a final answer. */
+    /** Records that a client received a final response. */
     public synchronized void answered() {
         measure();
         last = System.nanoTime();
     }
 
-    /** Clients ask no more. */
+    /** Records that clients have stopped sending requests. */
     public synchronized void end() {
         measure();
         asking = false;
     }
 
-    /** The longest time so far. */
+    /** Returns the longest gap so far. */
     public synchronized Duration worst() {
         return Duration.ofNanos(worst);
     }

@@ -7,18 +7,18 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Judges a history of transfers by the balances that were read when nothing was in flight: money is conserved, and each
- * account holds what the answers say (S16, S23). Pure.
+ * Verifies a history of transfers against balances that were read with no transfer in flight. Money must be conserved,
+ * and each balance must match the responses (S16, S23). Pure.
  */
 public final class BankCheck {
 
     private BankCheck() {}
 
     /**
-     * What is wrong, in sentences.
+     * Returns one sentence per violation.
      *
-     * @param initial balances before the first transfer, in cents
-     * @param read balances afterwards
+     * @param initial the balances before the first transfer, in cents
+     * @param read the balances afterwards
      */
     public static List<String> of(Map<String, Long> initial, Collection<Transfer> transfers, Map<String, Long> read) {
         List<String> wrong = new ArrayList<>();

@@ -15,7 +15,10 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Asks coordinators by the contract's HTTP, each time a given one, once, and notes every answer. Thread-safe. */
+/**
+ * An HTTP client for the coordinator API that records responses in the history. Each call makes one attempt at a given
+ * node. Thread-safe.
+ */
 public final class CoordinatorClient {
 
     private static final Duration PATIENCE = Duration.ofSeconds(15);
@@ -36,28 +39,28 @@ public final class CoordinatorClient {
         this.history = history;
     }
 
-    /** Names of the nodes. */
+    /** Returns the node names. */
     public List<String> nodes() {
         return List.copyOf(nodes.keySet());
     }
 
-    /** Any of them. */
+    /** Returns a random node. */
     public String anyNode() {
         List<String> names = nodes();
         return names.get(ThreadLocalRandom.current().nextInt(names.size()));
     }
 
-    /** Another one than that. */
+    /** Returns a random node other than the given one. */
     String otherNode(String node) {
         List<String> others =
                 nodes().stream().filter(name -> !name.equals(node)).toList();
         return others.isEmpty() ? node : others.get(ThreadLocalRandom.current().nextInt(others.size()));
     }
 
-    /** How long a transaction that is begun may stay undecided. */
+    /** How long a begun transaction may stay undecided. */
     public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-    /** Begins a transaction; null where it is not known whether one was begun, or it was refused. */
+    /** Begins a transaction and returns its id, or null if the request was rejected or its outcome is unknown. */
     public @Nullable String begin(String client, String node) {
         long invoked = history.now();
         history.invoke(client, "new", "BEGIN", node);
@@ -73,7 +76,7 @@ public final class CoordinatorClient {
         return id;
     }
 
-    /** Adds a branch; {@link Seen#ACTIVE} if it is known to be there. */
+    /** Enlists a branch. Returns {@link Seen#ACTIVE} if it is known to be enlisted. */
     public Seen enlist(String client, String node, String transaction, String branch) {
         history.invoke(client, transaction, Operation.ENLIST.name(), node);
         long invoked = history.now();
@@ -96,13 +99,13 @@ public final class CoordinatorClient {
         return noted(transaction, Operation.GET, node, invoked, answer);
     }
 
-    /** Any page, as JSON; empty where there is no usable answer. */
+    /** Returns the JSON at any path, or an empty object if there is no usable response. */
     public JsonNode page(String node, String path) {
         Answer answer = send(node, "GET", path, "");
         return answer.status() == 200 ? answer.body() : json.createObjectNode();
     }
 
-    /** Says what an operator found about a branch; whether it was taken is left to whoever looks. */
+    /** Resolves a branch as an operator. The response is ignored, so the caller must check the effect. */
     public void resolve(String node, String transaction, String branch, String outcome, String reason) {
         send(
                 node,
@@ -111,12 +114,12 @@ public final class CoordinatorClient {
                 "{\"outcome\":\"%s\",\"reason\":\"%s\"}".formatted(outcome, reason));
     }
 
-    /** Has that node write a snapshot; whether it says so is left to whoever looks. */
+    /** Requests a snapshot on the node. The response is ignored, so the caller must check the effect. */
     public void snapshot(String node) {
         send(node, "POST", "/v1/cluster/snapshots", "");
     }
 
-    /** The node that this one holds for the leader, or null. */
+    /** Returns the leader as reported by the node, or null. */
     public @Nullable String leaderSeenBy(String node) {
         JsonNode leader = send(node, "GET", "/v1/cluster", "", LOOK).body().path("leader");
         return leader.isString() ? leader.stringValue() : null;
@@ -136,7 +139,13 @@ public final class CoordinatorClient {
         return seen;
     }
 
-    /** @param status 0 where there was no answer */
+    /**
+     * An HTTP response.
+     *
+     * @param status the status code, or 0 if there was no response
+     * @param body the parsed body
+     * @param text the error, if there was no response
+     */
     private record Answer(int status, JsonNode body, String text) {
 
         String slug() {

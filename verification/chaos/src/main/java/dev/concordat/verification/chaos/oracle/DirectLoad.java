@@ -10,9 +10,9 @@ import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 
 /**
- * Clients that speak to the coordinators themselves, about branches of the stub participant: carried lists, begun
- * transactions, voting rounds, commits and aborts of the same transaction at once, and the same question again at
- * another node. Thread-safe.
+ * Generates load directly on the coordinator API, with branches of the stub participant. It covers branch lists, begun
+ * transactions, voting rounds, concurrent commits and aborts of one transaction, and repeated requests to other nodes.
+ * Thread-safe.
  */
 public final class DirectLoad {
 
@@ -30,7 +30,7 @@ public final class DirectLoad {
         this.availability = availability;
     }
 
-    /** Runs that many clients for as long as there is more to do; returns when nothing is in flight. */
+    /** Runs the clients while {@code more} is true, and returns when no request is in flight. */
     public void run(int clients, long seed, BooleanSupplier more) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < clients; i++) {
@@ -46,7 +46,7 @@ public final class DirectLoad {
         }
     }
 
-    /** What each transaction was asked to be committed with. */
+    /** Returns the body of the transaction's commit request. */
     String bodyOf(String transaction) {
         return bodies.getOrDefault(transaction, "{}");
     }
@@ -96,7 +96,7 @@ public final class DirectLoad {
         }
     }
 
-    /** The same body at one node after the other, until there is a decision. */
+    /** Sends the same commit to one node after another until there is a decision. */
     private void insist(String client, String first, String transaction, String body, BooleanSupplier more) {
         long end = System.nanoTime() + PATIENCE_NANOS;
         String node = first;
@@ -146,7 +146,7 @@ public final class DirectLoad {
     private static String newId(Random random) {
         byte[] bytes = new byte[TransactionId.RANDOM_BYTES];
         random.nextBytes(bytes);
-        // The same seed in two campaigns must not make the same identifiers: the time in them differs.
+        // The timestamp keeps two runs with the same seed from generating the same ids.
         return TransactionId.of(System.currentTimeMillis(), bytes).value();
     }
 }

@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Everything that clients asked and were told, kept in memory and as one JSON object a line in a file. Thread-safe. */
+/** Records all client requests and responses, in memory and in a JSON Lines file. Thread-safe. */
 public final class History implements AutoCloseable {
 
     private final long begin = System.nanoTime();
@@ -30,17 +30,17 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** Nanoseconds since the history began, by the monotonic clock. */
+    /** Returns the nanoseconds since the history began, by the monotonic clock. */
     public long now() {
         return System.nanoTime() - begin;
     }
 
-    /** Notes that a call is being made, so that one which never ends leaves a trace. */
+    /** Records the start of a call, so that a call that never returns leaves a trace. */
     public void invoke(String client, String about, String what, String where) {
         write("invoke", Map.of("client", client, "about", about, "what", what, "where", where));
     }
 
-    /** Notes the end of a call about a transaction. */
+    /** Records the result of a call for a transaction. */
     public void observe(Observation observation) {
         byTransaction
                 .computeIfAbsent(observation.transaction(), id -> new ConcurrentLinkedQueue<>())
@@ -56,24 +56,27 @@ public final class History implements AutoCloseable {
                         "detail", observation.detail()));
     }
 
-    /** Notes anything else that may explain what is found later. */
+    /** Records any other event that may help to explain a later finding. */
     public void note(String kind, Map<String, Object> values) {
         write(kind, values);
     }
 
-    /** All about one transaction so far. */
+    /** Returns the observations of one transaction so far. */
     public List<Observation> of(String transaction) {
         return List.copyOf(byTransaction.getOrDefault(transaction, new ConcurrentLinkedQueue<>()));
     }
 
-    /** All about each transaction so far. */
+    /** Returns the observations so far, by transaction. */
     public Map<String, List<Observation>> all() {
         Map<String, List<Observation>> all = new TreeMap<>();
         byTransaction.forEach((transaction, seen) -> all.put(transaction, List.copyOf(seen)));
         return all;
     }
 
-    /** Whether a call has done something, has done nothing, or may have: {@code ok}, {@code fail}, {@code unknown}. */
+    /**
+     * Classifies a call as effective ({@code ok}), without effect ({@code fail}) or possibly effective ({@code
+     * unknown}).
+     */
     static String outcome(Seen seen) {
         return switch (seen) {
             case COMMITTED, ABORTED, ACTIVE, ABSENT, DECIDED -> "ok";

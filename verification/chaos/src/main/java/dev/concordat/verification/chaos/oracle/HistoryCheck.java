@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Judges what clients saw of one transaction. It is a register that is written once ({@link Register}): some order of the
- * calls must explain every answer (S14), and with it there is one decision only, the same whoever asks again (S2, S5,
- * S15). Pure.
+ * Verifies the clients' observations of one transaction, modelled as a write-once {@link Register}. Some order of the
+ * calls must explain every response (S14). That implies a single decision, which every repeated request returns (S2,
+ * S5, S15). Pure.
  */
 public final class HistoryCheck {
 
     private HistoryCheck() {}
 
-    /** What is wrong with these observations of one transaction, in sentences. */
+    /** Returns one sentence per violation in the observations of one transaction. */
     public static List<String> of(List<Observation> observations) {
         List<String> wrong = new ArrayList<>();
         for (Observation observation : observations) {
@@ -25,7 +25,7 @@ public final class HistoryCheck {
         return wrong;
     }
 
-    /** The decision, as far as it was seen. */
+    /** Returns the decision, if one was observed. */
     public static Optional<Seen> decision(List<Observation> observations) {
         return observations.stream()
                 .map(Observation::seen)

@@ -9,8 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Leaves the histories of a run for other checkers: {@code history} of the coordinators' API, one independent register a
- * transaction, and {@code bank} of the transfers. Both as EDN and as JSON, one operation a line.
+ * Exports a run's histories for external checkers: {@code history} for the coordinator API, with one independent
+ * register per transaction, and {@code bank} for the transfers. Each is written as EDN and as JSON, one operation per
+ * line.
  */
 public final class HistoryFiles {
 

@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A history in the form that Jepsen's checkers read, one operation a line: {@code invoke}, then {@code ok}, {@code fail}
- * (it has not happened) or {@code info} (it may have). A process has one call at a time, and none any more after an
+ * Formats a history for Jepsen's checkers, one operation per line: {@code invoke}, then {@code ok}, {@code fail} (no
+ * effect) or {@code info} (possible effect). A process has one call at a time, and makes no further call after an
  * {@code info}. Pure.
  */
 final class JepsenHistory {
@@ -25,11 +25,15 @@ final class JepsenHistory {
     private JepsenHistory() {}
 
     /**
-     * A call from its beginning to its end.
+     * A call from invocation to completion.
      *
+     * @param invokedNanos the time of invocation
+     * @param returnedNanos the time of completion
      * @param type ok, fail or info
-     * @param asked the value at its beginning
-     * @param answered the value at its end
+     * @param function the operation's name
+     * @param asked the value at invocation
+     * @param answered the value at completion
+     * @param node the node that was called
      */
     record Call(
             long invokedNanos,
@@ -40,7 +44,7 @@ final class JepsenHistory {
             @Nullable Object answered,
             String node) {}
 
-    /** A keyword of EDN; a string in JSON. */
+    /** An EDN keyword, written as a string in JSON. */
     record Keyword(String name) {
 
         @Override
@@ -58,7 +62,7 @@ final class JepsenHistory {
             @Nullable Object value,
             String node) {}
 
-    /** Calls about transactions, each under its transaction as an independent key: {@code [id value]}. */
+    /** Converts observations to calls, with the transaction as an independent key: {@code [id value]}. */
     static List<Call> calls(Collection<List<Observation>> byTransaction) {
         List<Call> calls = new ArrayList<>();
         for (List<Observation> ofOne : byTransaction) {
@@ -76,14 +80,14 @@ final class JepsenHistory {
         return calls;
     }
 
-    /** The calls as events in the order of time. */
+    /** Converts calls to events in time order. */
     static List<Event> events(Collection<Call> calls) {
         List<Moment> moments = new ArrayList<>();
         for (Call call : calls) {
             moments.add(new Moment(call.invokedNanos(), false, call));
             moments.add(new Moment(call.returnedNanos(), true, call));
         }
-        // At the same moment calls begin before others end: nothing is claimed about their order.
+        // At equal times, invocations sort before completions, so that no order between the calls is implied.
         moments.sort(Comparator.comparingLong(Moment::time).thenComparing(Moment::isEnd));
         Deque<Integer> free = new ArrayDeque<>();
         Map<Call, Deque<Integer>> running = new HashMap<>();
@@ -110,7 +114,7 @@ final class JepsenHistory {
 
     private record Moment(long time, boolean isEnd, Call call) {}
 
-    /** Lines of EDN. */
+    /** Formats the events as EDN lines. */
     static List<String> edn(List<Event> events) {
         List<String> lines = new ArrayList<>();
         for (Event event : events) {
@@ -127,7 +131,7 @@ final class JepsenHistory {
         return lines;
     }
 
-    /** The same as lines of JSON. */
+    /** Formats the events as JSON lines. */
     static List<String> json(List<Event> events) {
         List<String> lines = new ArrayList<>();
         for (Event event : events) {

@@ -9,10 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Looks for one order of the calls about one transaction in which each took effect at a moment between its beginning and
- * its end, and each answer follows from those before it (Wing and Gong's search, with the positions already found hopeless
- * remembered). A call without an answer may have taken effect at any moment after its beginning, or never. Not
- * thread-safe.
+ * Checks that the calls for one transaction are linearizable: each takes effect between its invocation and its
+ * completion, and each response follows from the earlier calls. It uses Wing and Gong's search and memoizes dead ends.
+ * A call without a response may take effect at any time after its invocation, or never. Not thread-safe.
  */
 final class Linearization {
 
@@ -32,7 +31,9 @@ final class Linearization {
                 calls.stream().filter(call -> call.seen() == Seen.UNKNOWN).toList();
     }
 
-    /** Why there is no such order; empty if there is one. What was refused promises to have had no effect. */
+    /**
+     * Returns why no linearization exists, or empty if one does. Rejected calls are guaranteed to have had no effect.
+     */
     static Optional<String> fault(List<Observation> calls) {
         Linearization search = new Linearization(calls);
         return search.isPossible(new Position(new BitSet(), Register.ABSENT))
@@ -58,7 +59,7 @@ final class Linearization {
         return next(here).stream().anyMatch(this::isPossible);
     }
 
-    /** Places every call at once that can be next and changes nothing: that never stands in the way of another. */
+    /** Places all calls that can be next and do not change the state, because they never block another call. */
     private Position settled(Position from) {
         BitSet placed = (BitSet) from.placed().clone();
         for (boolean moved = true; moved; ) {
@@ -91,7 +92,7 @@ final class Linearization {
                         .forEach(state -> next.add(new Position(placed, state)));
             }
         }
-        // A state is left for good, so whether a call without an answer was used need not be remembered.
+        // A state is never re-entered, so the search need not track which unanswered calls it has used.
         for (Observation call : unanswered) {
             if (call.invokedNanos() <= bound) {
                 here.state()
@@ -103,7 +104,7 @@ final class Linearization {
         return next;
     }
 
-    /** A call can be next if it began before any other that is not placed had ended. */
+    /** Returns the earliest completion of an unplaced call. Only a call invoked by then can be next. */
     private long bound(BitSet placed) {
         long bound = Long.MAX_VALUE;
         for (int i = placed.nextClearBit(0); i < answered.size(); i = placed.nextClearBit(i + 1)) {

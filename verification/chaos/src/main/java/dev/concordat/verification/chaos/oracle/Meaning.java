@@ -2,12 +2,16 @@ package dev.concordat.verification.chaos.oracle;
 
 import tools.jackson.databind.JsonNode;
 
-/** Reads an answer by the contract. Pure. */
+/** Interprets a coordinator's response according to the API contract. Pure. */
 final class Meaning {
 
     private Meaning() {}
 
-    /** @param status 0 where there was no answer */
+    /**
+     * Classifies a response.
+     *
+     * @param status the status code, or 0 if there was no response
+     */
     static Seen of(Operation operation, int status, String slug, JsonNode body) {
         return switch (status) {
             case 200 -> decided(operation, body);
@@ -15,7 +19,7 @@ final class Meaning {
             case 409 -> conflict(operation, slug);
             case 404 -> slug.equals("transaction-unknown") ? Seen.ABSENT : Seen.UNEXPECTED;
             case 410 -> Seen.FORGOTTEN;
-            // Without a coordinator's own word it promises nothing.
+            // Without a coordinator's own problem type, the status guarantees nothing.
             case 429 -> slug.equals("rate-limited") ? Seen.REFUSED : Seen.UNKNOWN;
             case 503 -> slug.equals("unavailable") || slug.equals("overloaded") ? Seen.REFUSED : Seen.UNKNOWN;
             case 400 -> slug.equals("id-from-the-future") ? Seen.REFUSED : Seen.UNEXPECTED;

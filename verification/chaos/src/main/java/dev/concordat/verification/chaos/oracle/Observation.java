@@ -1,12 +1,15 @@
 package dev.concordat.verification.chaos.oracle;
 
 /**
- * One call and its answer.
+ * One call and its response.
  *
- * @param invokedNanos when it was sent, since the history began
- * @param returnedNanos when its answer was there, or was given up
- * @param node the coordinator that was asked
- * @param detail status and slug, or what went wrong
+ * @param transaction the transaction id
+ * @param operation the requested operation
+ * @param node the coordinator that was called
+ * @param invokedNanos when the request was sent, relative to the start of the history
+ * @param returnedNanos when the response arrived or the client gave up
+ * @param seen the meaning of the response
+ * @param detail the status and problem slug, or the error
  */
 public record Observation(
         String transaction,
@@ -17,7 +20,7 @@ public record Observation(
         Seen seen,
         String detail) {
 
-    /** The same call with another meaning of its answer. */
+    /** Returns the same call with a different interpretation of its response. */
     public Observation as(Seen other) {
         return new Observation(transaction, operation, node, invokedNanos, returnedNanos, other, detail);
     }

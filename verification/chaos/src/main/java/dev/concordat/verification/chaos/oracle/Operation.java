@@ -1,6 +1,6 @@
 package dev.concordat.verification.chaos.oracle;
 
-/** What a client asked for. */
+/** The operation that a client requested. */
 public enum Operation {
     BEGIN,
     ENLIST,

@@ -8,7 +8,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 
-/** Changes the members of the cluster as an operator would: asks one node after the other until it is done. */
+/** Changes the cluster's membership as an operator would, trying one node after another until the change succeeds. */
 public final class Operator {
 
     private static final Duration PATIENCE = Duration.ofMinutes(4);
@@ -26,9 +26,10 @@ public final class Operator {
     }
 
     /**
-     * Takes a member away.
+     * Removes a member.
      *
-     * @throws IllegalStateException if it is not done in some minutes; the message holds the last answer
+     * @throws IllegalStateException if that does not succeed within a few minutes; the message contains the last
+     *     response
      */
     public void remove(String node, List<URI> others) {
         insist("DELETE", node, "", others);
@@ -37,7 +38,8 @@ public final class Operator {
     /**
      * Adds a voter.
      *
-     * @throws IllegalStateException if it is not done in some minutes; the message holds the last answer
+     * @throws IllegalStateException if that does not succeed within a few minutes; the message contains the last
+     *     response
      */
     public void add(String node, String raftAddress, String url, List<URI> others) {
         String body = "{\"raftAddress\":\"%s\",\"url\":\"%s\",\"role\":\"voter\"}".formatted(raftAddress, url);

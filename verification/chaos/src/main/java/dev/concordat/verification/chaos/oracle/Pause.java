@@ -1,11 +1,11 @@
 package dev.concordat.verification.chaos.oracle;
 
-/** Waits of clients, which end early when the campaign is broken off. */
+/** Blocking waits for clients, which end early with an exception if the run is interrupted. */
 public final class Pause {
 
     private Pause() {}
 
-    /** Does nothing for so long. */
+    /** Sleeps for the given time. */
     public static void millis(long millis) {
         try {
             Thread.sleep(millis);
@@ -15,7 +15,7 @@ public final class Pause {
         }
     }
 
-    /** Waits for the end of a thread. */
+    /** Waits for a thread to terminate. */
     static void join(Thread thread) {
         try {
             thread.join();

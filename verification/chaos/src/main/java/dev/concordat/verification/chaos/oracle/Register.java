@@ -4,8 +4,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * A transaction as the contract lets a client see it: a register that is written once. The model against which
- * histories are checked. Pure.
+ * The model against which histories are checked: a transaction as the API presents it to a client, which is a
+ * write-once register. Pure.
  */
 enum Register {
     ABSENT,
@@ -15,7 +15,10 @@ enum Register {
 
     private static final Set<Register> NOWHERE = Set.of();
 
-    /** Where a call with this answer may have led from here; nothing where it cannot have been answered so. */
+    /**
+     * Returns the possible states after a call with the given response, or none if that response is impossible in this
+     * state.
+     */
     Set<Register> after(Operation operation, Seen seen) {
         return switch (operation) {
             case BEGIN -> this == ABSENT ? only(seen == Seen.ACTIVE, ACTIVE) : NOWHERE;
@@ -26,7 +29,7 @@ enum Register {
         };
     }
 
-    /** Where this may lead without any call: the deadline of a begun transaction passes. */
+    /** Returns the states reachable without a call: a begun transaction aborts at its deadline. */
     Set<Register> alone() {
         return only(this == ACTIVE, ABORTED);
     }

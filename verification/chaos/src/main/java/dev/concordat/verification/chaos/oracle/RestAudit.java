@@ -16,15 +16,15 @@ import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Judges a system at rest: every fault undone, every process up, no client asking. Each question has its bound; what is
- * wrong is told in sentences.
+ * Verifies the system at rest, with all faults removed, all processes up and no client active. Each check has a time
+ * limit, and violations are returned as sentences.
  */
 public final class RestAudit {
 
-    /** From healing to the last branch (the bound). */
+    /** The limit from healing until the last branch is finished. */
     private static final Duration DRAIN = Duration.ofSeconds(30);
 
-    /** For transfers that were settled late, and with them new branches. */
+    /** The minimum wait, because transfers that settle late create new branches. */
     private static final Duration LAST_CHANCE = Duration.ofSeconds(5);
 
     private static final Duration CONVERGE = Duration.ofSeconds(15);
@@ -56,7 +56,10 @@ public final class RestAudit {
         this.books = books;
     }
 
-    /** Everything; {@code all} asks again for every transaction of the campaign, otherwise for the new and some old. */
+    /**
+     * Runs all checks. With {@code all} it queries every transaction of the run again, otherwise the new ones and a
+     * sample of old ones.
+     */
     public List<String> judge(boolean all) {
         List<String> wrong = new ArrayList<>();
         long healed = System.nanoTime();
@@ -80,7 +83,7 @@ public final class RestAudit {
         return wrong.stream().distinct().toList();
     }
 
-    /** S16, and: what was acknowledged is there, and nothing else. */
+    /** Checks S16, and that the databases contain exactly the acknowledged transfers. */
     private List<String> books() {
         Findings findings = books.audit();
         List<String> wrong = new ArrayList<>(findings.complaints());
@@ -93,22 +96,22 @@ public final class RestAudit {
         return wrong;
     }
 
-    /** Each account holds what the clients were answered. */
+    /** Checks that each balance matches the responses that clients received. */
     private List<String> balances() {
         Map<String, Long> read = books.byAccount();
         reads.add(new Read(history.now(), read));
         return BankCheck.of(books.byAccountAtFirst(), transfers.transfers(), read);
     }
 
-    /** Balances at a moment at which nothing was in flight. */
+    /** The balances at a moment with no transfer in flight. */
     public record Read(long atNanos, Map<String, Long> cents) {}
 
-    /** What was read of the banks in each judgement. */
+    /** Returns the balances read by each audit. */
     public List<Read> reads() {
         return List.copyOf(reads);
     }
 
-    /** Each node has applied what any node holds for committed. */
+    /** Checks that each node has applied the highest commit index of any node. */
     private List<String> differingIndices() {
         long commit = -1;
         List<String> behind = new ArrayList<>();
@@ -128,7 +131,7 @@ public final class RestAudit {
         return coordinators.page(node, "/v1/cluster").path("log").path(which).asLong(-1);
     }
 
-    /** Undecided ones are aborted first, so that each has an answer; then every node is asked. */
+    /** Aborts undecided transactions, so that each has a decision, and checks that every node returns it. */
     private List<String> sameAnswersEverywhere(boolean all) {
         List<String> wrong = new ArrayList<>();
         for (String transaction : chosen(all)) {
@@ -153,7 +156,7 @@ public final class RestAudit {
         return wrong;
     }
 
-    /** A branch is told nothing but the decision (R1). */
+    /** Checks that no branch received an order that contradicts the decision (R1). */
     private List<String> toldOtherwise() {
         List<String> wrong = new ArrayList<>();
         for (ToldBranches.Verb verb : List.of(ToldBranches.Verb.COMMIT, ToldBranches.Verb.ABORT)) {
@@ -185,13 +188,16 @@ public final class RestAudit {
         return transactions;
     }
 
-    /** Made by a node whose clock was ahead: refused on every call until its time has come (contract.md 1). */
+    /**
+     * Whether the id came from a node whose clock was ahead. Every call for it is rejected until its timestamp is
+     * reached (contract.md, section 1).
+     */
     private static boolean isFromTheFuture(String transaction) {
         long ahead = new TransactionId(transaction).createdAtMillis() - System.currentTimeMillis();
         return ahead > FUTURE.toMillis();
     }
 
-    /** A committed branch that can commit has been told. */
+    /** Checks that every prepared branch of a committed transaction has received the commit. */
     private List<String> undelivered() {
         List<String> waiting = new ArrayList<>();
         history.all().forEach((transaction, seen) -> {
@@ -202,7 +208,7 @@ public final class RestAudit {
         return describe("branches were not told that they are committed", waiting);
     }
 
-    /** Nothing waits for a participant, and no branch cannot prove what became of it. */
+    /** Checks that no transaction is waiting for a participant or has a branch with an unprovable outcome. */
     private List<String> unfinished() {
         List<String> found = new ArrayList<>();
         for (String status : List.of("committing", "aborting")) {
@@ -227,7 +233,7 @@ public final class RestAudit {
         return left.compareTo(LAST_CHANCE) < 0 ? LAST_CHANCE : left;
     }
 
-    /** Asks again until nothing is wrong, or the time has passed. */
+    /** Repeats a check until it passes or the limit expires. */
     private static List<String> within(Duration limit, Supplier<List<String>> question) {
         long end = System.nanoTime() + limit.toNanos();
         List<String> wrong = question.get();

@@ -1,29 +1,29 @@
 package dev.concordat.verification.chaos.oracle;
 
-/** What an answer of a coordinator says about a transaction (contract.md 2). */
+/** The meaning of a coordinator's response for a transaction (contract.md, section 2). */
 public enum Seen {
     COMMITTED,
     ABORTED,
 
-    /** Known and not decided. */
+    /** Known and undecided. */
     ACTIVE,
 
-    /** Decided, and which way is not said. */
+    /** Decided, but the response does not reveal the decision. */
     DECIDED,
 
-    /** Not known. */
+    /** Unknown to the coordinator. */
     ABSENT,
 
-    /** Refused, with the promise that this call decided nothing. */
+    /** Rejected, with the guarantee that this call decided nothing. */
     REFUSED,
 
     /** Too old to be remembered. */
     FORGOTTEN,
 
-    /** No usable answer: anything may have happened. */
+    /** No usable response, so the call may or may not have taken effect. */
     UNKNOWN,
 
-    /** An answer that the contract does not have for this call. */
+    /** A response that the contract does not allow for this call. */
     UNEXPECTED;
 
     boolean isDecision() {

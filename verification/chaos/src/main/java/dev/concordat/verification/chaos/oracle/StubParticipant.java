@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * A participant that has nothing to lose but writes down what it is told (contract.md 3). How it votes and whether it asks
- * for another attempt at first follows from the name of the branch alone.
+ * A participant without data that records the callbacks that it receives (contract.md, section 3). The branch's key
+ * alone determines its vote and whether it first requests a retry.
  */
 public final class StubParticipant implements AutoCloseable {
 
@@ -24,7 +24,7 @@ public final class StubParticipant implements AutoCloseable {
     private final ToldBranches branches = new ToldBranches();
     private final JsonMapper json = new JsonMapper();
 
-    /** @param address on which it listens, on any free port */
+    /** Starts the participant on a free port of the given address. */
     public StubParticipant(String address) {
         try {
             server = HttpServer.create(new InetSocketAddress(address, 0), 128);
@@ -38,7 +38,7 @@ public final class StubParticipant implements AutoCloseable {
         server.start();
     }
 
-    /** Where a coordinator calls it. */
+    /** Returns the callback URL. */
     public String url() {
         return "http://" + server.getAddress().getAddress().getHostAddress() + ":"
                 + server.getAddress().getPort() + "/stub";
@@ -48,7 +48,7 @@ public final class StubParticipant implements AutoCloseable {
         return branches;
     }
 
-    /** Whether the branch will vote that it can commit. */
+    /** Whether the branch will vote prepared. */
     static boolean votesPrepared(ToldBranches.Key key) {
         return lot(key, 12) > 1;
     }

@@ -6,28 +6,28 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What the stub participant was told about each branch. Thread-safe. */
+/** Records the orders that the stub participant received for each branch. Thread-safe. */
 public final class ToldBranches {
 
     private final Map<Key, Told> branches = new ConcurrentHashMap<>();
 
-    /** A branch. */
+    /** Identifies a branch. */
     public record Key(String transaction, String branch) {}
 
-    /** What a coordinator tells a participant. */
+    /** An order from a coordinator to a participant. */
     public enum Verb {
         PREPARE,
         COMMIT,
         ABORT
     }
 
-    /** How often it was told what. */
+    /** The counts of each order for one branch, and whether it voted prepared. */
     private static final class Told {
         private final Map<Verb, Integer> counts = new EnumMap<>(Verb.class);
         private boolean mayCommit;
     }
 
-    /** The branch has voted that it can commit: in the list that a client carries, or when it was asked. */
+    /** Records that the branch voted prepared, in a client's branch list or in a voting round. */
     public void voted(Key key) {
         Told told = branches.computeIfAbsent(key, unused -> new Told());
         synchronized (told) {
@@ -35,7 +35,7 @@ public final class ToldBranches {
         }
     }
 
-    /** Notes a message and returns how often it came before. */
+    /** Records an order and returns how often it was received before. */
     int told(Key key, Verb verb) {
         Told told = branches.computeIfAbsent(key, unused -> new Told());
         synchronized (told) {
@@ -53,7 +53,7 @@ public final class ToldBranches {
         }
     }
 
-    /** Branches of which it was told, each with what is wrong by itself. */
+    /** Returns violations within single branches: both commit and abort, or a commit without a prepared vote. */
     public List<String> contradictions() {
         List<String> wrong = new ArrayList<>();
         branches.forEach((key, told) -> {
@@ -69,7 +69,7 @@ public final class ToldBranches {
         return wrong;
     }
 
-    /** Transactions of which a branch was told that. */
+    /** Returns the transactions with a branch that received the given order. */
     List<String> transactionsTold(Verb verb) {
         return branches.keySet().stream()
                 .filter(key -> wasTold(key, verb))
@@ -79,7 +79,7 @@ public final class ToldBranches {
                 .toList();
     }
 
-    /** Branches of that transaction that can commit and were not told to. */
+    /** Returns the transaction's prepared branches that have not received a commit. */
     List<Key> notToldToCommit(String transaction) {
         return branches.entrySet().stream()
                 .filter(entry -> entry.getKey().transaction().equals(transaction))

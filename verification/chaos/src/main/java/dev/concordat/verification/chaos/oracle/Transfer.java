@@ -1,19 +1,23 @@
 package dev.concordat.verification.chaos.oracle;
 
 /**
- * One transfer as its client saw it, from the first time it was asked for to its last answer.
+ * One transfer as seen by its client, from the first request to the last response.
  *
- * @param from account, such as {@code bank-a/7}
- * @param cents positive
+ * @param invokedNanos the time of the first request
+ * @param returnedNanos the time of the last response
+ * @param fate the outcome known to the client
+ * @param from the debited account, such as {@code bank-a/7}
+ * @param to the credited account
+ * @param cents the positive amount
  */
 public record Transfer(long invokedNanos, long returnedNanos, Fate fate, String from, String to, long cents) {
 
-    /** What the client knows. */
+    /** The outcome as known to the client. */
     public enum Fate {
         MOVED,
         NOT_MOVED,
 
-        /** Anything may have happened. */
+        /** The money may or may not have moved. */
         UNKNOWN
     }
 }

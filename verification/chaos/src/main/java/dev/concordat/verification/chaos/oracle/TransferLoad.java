@@ -25,8 +25,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Clients of the transfer service: each asks again with the same Idempotency-Key until its answer is final. What is
- * still open when a client is stopped can be settled later. Thread-safe.
+ * Generates load on the transfer service. Each client retries with the same Idempotency-Key until it gets a final
+ * response. Transfers that are still open when a client stops can be settled later. Thread-safe.
  */
 public final class TransferLoad {
 
@@ -58,7 +58,7 @@ public final class TransferLoad {
         this.availability = availability;
     }
 
-    /** Runs that many clients for as long as there is more to do. */
+    /** Runs the clients while {@code more} is true. */
     public void run(int clients, long seed, BooleanSupplier more) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < clients; i++) {
@@ -76,7 +76,7 @@ public final class TransferLoad {
         }
     }
 
-    /** Asks for everything that is still open until it is final; returns what is not final in time. */
+    /** Retries all open transfers until they are final, and returns the keys of those still open after the limit. */
     public List<String> settle(Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -85,7 +85,7 @@ public final class TransferLoad {
         return List.copyOf(open.keySet());
     }
 
-    /** Asks again for some transfers that were acknowledged; returns what was answered differently. */
+    /** Repeats a sample of acknowledged transfers, and reports those that get a different response. */
     public List<String> askAgain(int count, Random random) {
         List<String> keys = new ArrayList<>(new TreeSet<>(accepted.keySet()));
         List<String> wrong = new ArrayList<>();
@@ -103,14 +103,14 @@ public final class TransferLoad {
         return wrong;
     }
 
-    /** Global transactions of the transfers that were acknowledged. */
+    /** Returns the global transaction ids of the acknowledged transfers. */
     public Set<String> acknowledged() {
         Set<String> transactions = new TreeSet<>();
         accepted.values().forEach(each -> transactions.add(each.transaction()));
         return transactions;
     }
 
-    /** Transfers that ended in each way, and attempts without a usable answer. */
+    /** Returns the number of transfers per outcome, and of attempts without a usable response. */
     public Map<String, Long> counts() {
         return Map.of(
                 "acknowledged", (long) accepted.size(),
@@ -119,7 +119,7 @@ public final class TransferLoad {
                 "unknownAttempts", unknown.sum());
     }
 
-    /** Every transfer so far; those without a final answer end now. */
+    /** Returns all transfers so far. Those without a final response get the current time as their end. */
     public List<Transfer> transfers() {
         List<Transfer> all = new ArrayList<>(ended);
         open.forEach((key, body) -> all.add(transfer(key, body, Transfer.Fate.UNKNOWN)));

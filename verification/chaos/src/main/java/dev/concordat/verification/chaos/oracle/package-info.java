@@ -1,4 +1,7 @@
-/** Asks, writes down what was answered, and judges it. Knows the public contract, and nothing of faults. */
+/**
+ * Clients that generate load, and the checkers that verify their recorded histories. They depend only on the public
+ * API, not on the injected faults.
+ */
 @NullMarked
 package dev.concordat.verification.chaos.oracle;
 

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The nodes that stand on the three hosts of coordinators. At first each is called as its host; a name that was taken
- * away is never used again. Thread-safe.
+ * Tracks which node runs on each of the three coordinator hosts. Initially each node has its host's name, and the name
+ * of a removed node is never reused. Thread-safe.
  */
 public final class CoordinatorHosts {
 
@@ -28,11 +28,11 @@ public final class CoordinatorHosts {
     private int names = Sites.COORDINATORS.size();
 
     /**
-     * A node.
+     * The identity of a node.
      *
-     * @param name in the cluster
-     * @param raftAddress where the other nodes reach it
-     * @param url where clients reach it
+     * @param name the node id in the cluster
+     * @param raftAddress the address for other nodes
+     * @param url the URL for clients
      */
     public record Identity(String name, String raftAddress, String url) {}
 
@@ -43,7 +43,7 @@ public final class CoordinatorHosts {
         this.leash = leash;
     }
 
-    /** The host on which the node of that name stands, if it stands on any. */
+    /** Returns the host of the named node, if it has one. */
     public synchronized Optional<String> slotOf(String name) {
         return identities.entrySet().stream()
                 .filter(entry -> entry.getValue().name().equals(name))
@@ -51,7 +51,7 @@ public final class CoordinatorHosts {
                 .findFirst();
     }
 
-    /** The node that stands on that host. */
+    /** Returns the node on the given host. */
     public synchronized Identity identityAt(String slot) {
         Identity identity = identities.get(slot);
         if (identity == null) {

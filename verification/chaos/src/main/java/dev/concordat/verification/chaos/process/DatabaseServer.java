@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** PostgreSQL with its children. */
+/** A PostgreSQL server and its child processes, as a {@link Program}. */
 record DatabaseServer(LocalPostgres postgres) implements Program {
 
     @Override

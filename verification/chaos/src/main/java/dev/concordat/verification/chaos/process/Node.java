@@ -10,8 +10,8 @@ import java.util.OptionalInt;
 import java.util.TreeMap;
 
 /**
- * A program on its host. It is meant to run: a {@link Supervisor} starts it again whenever it has ended, except while
- * somebody holds it down. Thread-safe.
+ * A supervised program on its host. A {@link Supervisor} restarts it whenever it exits, unless it is held down.
+ * Thread-safe.
  */
 public final class Node {
 
@@ -36,7 +36,7 @@ public final class Node {
         return host;
     }
 
-    /** {@code kill -9}, whether it is paused or not. */
+    /** Kills the program with SIGKILL, even if it is paused. */
     public synchronized void kill() {
         if (program.isAlive()) {
             killed = true;
@@ -45,7 +45,7 @@ public final class Node {
         stopped = List.of();
     }
 
-    /** Keeps it from being started until {@link #release}, which must follow. */
+    /** Prevents restarts until {@link #release}, which the caller must invoke. */
     public synchronized void hold() {
         holds++;
     }
@@ -54,7 +54,7 @@ public final class Node {
         holds = Math.max(0, holds - 1);
     }
 
-    /** SIGSTOP to all its processes. */
+    /** Sends SIGSTOP to all the program's processes. */
     public synchronized void pause() {
         if (program.isAlive() && stopped.isEmpty()) {
             stopped = new ArrayList<>(program.pids());
@@ -62,7 +62,7 @@ public final class Node {
         }
     }
 
-    /** SIGCONT to those that were stopped. */
+    /** Sends SIGCONT to the stopped processes. */
     public synchronized void resume() {
         List<Long> children = new ArrayList<>(stopped);
         Collections.reverse(children);
@@ -70,34 +70,34 @@ public final class Node {
         stopped = List.of();
     }
 
-    /** Ends whatever somebody did to it and forgot. */
+    /** Releases any remaining hold and resumes the program. */
     public synchronized void heal() {
         holds = 0;
         resume();
     }
 
-    /** Whether it runs and says that it can work. */
+    /** Whether the program is running and reports readiness. */
     public synchronized boolean isReady() {
         return program.isReady();
     }
 
-    /** Whether it runs. */
+    /** Whether the program is running. */
     public synchronized boolean isAlive() {
         return program.isAlive();
     }
 
-    /** How often it ended by itself, by exit code. */
+    /** Returns how often the program exited without being killed, by exit code. */
     public synchronized Map<Integer, Integer> exits() {
         return new TreeMap<>(exits);
     }
 
-    /** From now on another program stands in its place; the old one must have ended. */
+    /** Replaces the program. The old one must have exited. */
     synchronized void become(Program other) {
         program = other;
         started = false;
     }
 
-    /** Starts it if it should run and does not; says whether it had to. */
+    /** Starts the program if it is neither running nor held down, and returns whether it did. */
     synchronized boolean tend() {
         if (holds > 0 || program.isAlive()) {
             return false;

@@ -3,24 +3,24 @@ package dev.concordat.verification.chaos.process;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** What runs on a host: one process, or one and its children. Not thread-safe. */
+/** A program on a host: one process, possibly with children. Not thread-safe. */
 interface Program {
 
-    /** Starts it, after it has ended. */
+    /** Starts the program, which must not be running. */
     void start();
 
-    /** {@code kill -9}; waits until all of it is gone. */
+    /** Kills the program with SIGKILL and waits until all its processes have exited. */
     void kill();
 
-    /** Whether its first process runs. */
+    /** Whether the main process is running. */
     boolean isAlive();
 
-    /** Whether it says that it can work. */
+    /** Whether the program reports readiness. */
     boolean isReady();
 
-    /** All its processes at this moment. */
+    /** Returns the pids of the program's current processes. */
     List<Long> pids();
 
-    /** How it ended the last time, where that tells anything. */
+    /** Returns the last exit code, if it is meaningful for this program. */
     OptionalInt exitCode();
 }

@@ -4,7 +4,7 @@ import dev.concordat.verification.support.JavaProcess;
 import java.util.List;
 import java.util.OptionalInt;
 
-/** A coordinator, a bank or the transfer service. */
+/** A coordinator, a bank or the transfer service, as a {@link Program}. */
 record Service(JavaProcess process) implements Program {
 
     @Override

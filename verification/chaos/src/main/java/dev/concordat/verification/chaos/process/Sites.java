@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Which process runs on which host, and what it has to be told because the others are on other hosts. */
+/** Assigns processes to hosts, and provides the settings that they need to reach each other across hosts. */
 public final class Sites {
 
     /** Names of the coordinators. */
@@ -22,16 +22,16 @@ public final class Sites {
     /** Names of the services. */
     public static final List<String> SERVICES = List.of("bank-a", "bank-b", "transfer");
 
-    /** Shown by every caller of the coordinators. */
+    /** The bearer token of all coordinator clients. */
     public static final String TOKEN = "chaos-callers-token";
 
-    /** Makes its bearer an operator. */
+    /** The bearer token that grants the operator role. */
     public static final String OPERATOR_TOKEN = "chaos-operators-token";
 
-    /** Where coordinators listen. */
+    /** The coordinators' HTTP port. */
     public static final int COORDINATOR_PORT = 8700;
 
-    /** Where the transfer service listens. */
+    /** The transfer service's HTTP port. */
     public static final int TRANSFER_PORT = 8710;
 
     static final List<String> DATABASES = List.of("db-a", "db-b");
@@ -84,7 +84,9 @@ public final class Sites {
         return sites;
     }
 
-    /** A lifetime longer than any jump of a clock: otherwise every transaction would be too old for hours after it. */
+    /**
+     * The maximum lifetime exceeds every clock jump. Otherwise all transactions would be too old for hours after one.
+     */
     private List<String> ofCoordinator() {
         return List.of(
                 "--concordat.raft.trusted-network=true",

@@ -3,7 +3,7 @@ package dev.concordat.verification.chaos.process;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Starts nodes again that have ended, as an init system does; one thread for each, until stopped. */
+/** Restarts nodes that have exited, like an init system. It runs one thread per node until it is stopped. */
 public final class Supervisor {
 
     private static final long LOOK_MILLIS = 300;
@@ -12,7 +12,11 @@ public final class Supervisor {
     private final List<Thread> threads;
     private final Consumer<String> diary;
 
-    /** @param diary takes a line for each start, and for each that failed */
+    /**
+     * Starts supervising the nodes.
+     *
+     * @param diary receives a line for each start and each failed start
+     */
     public Supervisor(List<Node> nodes, Consumer<String> diary) {
         this.diary = diary;
         this.threads = nodes.stream()
@@ -44,7 +48,7 @@ public final class Supervisor {
         }
     }
 
-    /** Starts nothing any more; what runs goes on. */
+    /** Stops supervising. Running nodes keep running. */
     public void stop() {
         threads.forEach(Thread::interrupt);
         for (Thread thread : threads) {

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The sample with every process on a host of its own, and a disk of its own for each coordinator and each database.
- * Everything ends and is taken away when it is closed or this JVM ends; logs stay.
+ * The sample deployed for chaos runs, with a separate host for each process and a separate disk for each coordinator
+ * and database server. Everything except the logs is removed when it is closed or this JVM exits.
  */
 public final class TestBed implements AutoCloseable {
 
@@ -76,9 +76,9 @@ public final class TestBed implements AutoCloseable {
     }
 
     /**
-     * Makes hosts, disks and databases; the services wait for a {@link Supervisor} to be started.
+     * Creates the hosts, disks and databases. A {@link Supervisor} must start the services.
      *
-     * @param repository root of the built source tree
+     * @param repository the root of the built source tree
      */
     public static TestBed make(Path repository, Path logs) {
         return new TestBed(repository, logs, RunDirectory.make());
@@ -100,12 +100,12 @@ public final class TestBed implements AutoCloseable {
         return leash;
     }
 
-    /** Reads what all of it left in the databases. */
+    /** Returns a reader for the services' databases. */
     public Books books() {
         return books;
     }
 
-    /** In the order in which they are to be started. */
+    /** Returns the nodes in start order. */
     public List<Node> nodes() {
         return List.copyOf(nodes.values());
     }
@@ -114,28 +114,31 @@ public final class TestBed implements AutoCloseable {
         return found(nodes, name);
     }
 
-    /** Which nodes stand on the hosts of the coordinators. */
+    /** Returns the assignment of coordinator nodes to hosts. */
     public CoordinatorHosts coordinators() {
         return coordinators;
     }
 
-    /** A node with a new name takes the place of one that is held down, on an empty disk; it waits to be added. */
+    /**
+     * Replaces a held-down node with one that has a new name and an empty disk. The new node waits to be added to the
+     * cluster.
+     */
     public void replaceCoordinator(String slot) {
         disk(slot).replace();
         node(slot).become(new Service(coordinators.next(slot)));
     }
 
-    /** The disk of a coordinator or a database server. */
+    /** Returns the disk of a coordinator or a database server. */
     public LoopDisk disk(String name) {
         return found(disks, name);
     }
 
-    /** How clock and disk lie to the processes of a host. */
+    /** Returns the control for the clock and disk faults of a host's processes. */
     public FaultControl control(String name) {
         return found(controls, name);
     }
 
-    /** Undoes every fault that can be undone at once; what was killed has to be started by its supervisor. */
+    /** Removes every fault that can be removed immediately. Killed processes are left for the supervisor to restart. */
     public void heal() {
         disks.values().forEach(LoopDisk::thaw);
         controls.values().forEach(FaultControl::heal);

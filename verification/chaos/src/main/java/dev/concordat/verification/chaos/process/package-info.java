@@ -1,4 +1,4 @@
-/** The sample's processes on their hosts, and whatever keeps them running or stops them. */
+/** The sample's processes on their hosts, and the classes that supervise, pause and kill them. */
 @NullMarked
 package dev.concordat.verification.chaos.process;
 

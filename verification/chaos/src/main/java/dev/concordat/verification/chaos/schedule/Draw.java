@@ -10,14 +10,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Draws a schedule: the same seed, length and kinds give the same schedule, on any machine. Usually a minority of the
- * coordinators is harmed at a time, sometimes all of them.
+ * Generates a random fault schedule. The same seed, length and kinds yield the same schedule on any machine. A fault
+ * usually affects a minority of the coordinators, and sometimes all of them.
  */
 public final class Draw {
 
     private static final int ROUND_SECONDS = 45;
 
-    /** Healing and judging after a round takes about as long. */
+    /** The approximate time for healing and verification after a round. */
     private static final int JUDGING_SECONDS = 20;
 
     private static final int[] PAUSES = {1, 1, 5, 5, 5, 15, 15, 15, 15, 70};
@@ -32,7 +32,7 @@ public final class Draw {
         }
     }
 
-    /** A campaign of about that length. */
+    /** Generates a schedule of approximately the given length. */
     public static Schedule campaign(long seed, int minutes, Set<FaultKind> kinds) {
         Draw draw = new Draw(seed, kinds);
         List<Round> rounds = new ArrayList<>();
@@ -100,7 +100,7 @@ public final class Draw {
         return random.nextInt(10) < 6 ? coordinators() : List.of(any(Target.PARTICIPANTS));
     }
 
-    /** The leader most of the time, all three now and then. */
+    /** Usually picks the leader, sometimes a follower, and occasionally all three. */
     private List<Target> coordinators() {
         int lot = random.nextInt(10);
         if (lot < 6) {
@@ -109,7 +109,10 @@ public final class Draw {
         return lot < 9 ? List.of(Target.FOLLOWER) : Target.COORDINATORS;
     }
 
-    /** The leader from the others most of the time; a database from its users; anybody from anybody. */
+    /**
+     * Usually separates the leader from the other nodes. Otherwise it separates a database from its services, or any
+     * other target from the coordinators.
+     */
     private Fault partition(Cut cut, int flapMillis) {
         Target alone = random.nextInt(10) < 6 ? Target.LEADER : any(List.of(Target.values()));
         List<Target> others = new ArrayList<>(

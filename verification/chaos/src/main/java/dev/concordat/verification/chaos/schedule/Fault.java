@@ -2,12 +2,12 @@ package dev.concordat.verification.chaos.schedule;
 
 import java.util.List;
 
-/** One thing that is done to the hosts, for as long as its {@link Step} says. */
+/** A fault that is applied to hosts for the duration of its {@link Step}. */
 public sealed interface Fault {
 
     FaultKind kind();
 
-    /** {@code kill -9}; started again when the step ends. */
+    /** {@code kill -9}, with a restart when the step ends. */
     record Kill(List<Target> targets) implements Fault {
         public Kill {
             targets = List.copyOf(targets);
@@ -31,7 +31,7 @@ public sealed interface Fault {
         }
     }
 
-    /** {@code kill -9} of one after the other, each started again at once. */
+    /** {@code kill -9} of one target after another, each restarted immediately. */
     record Restarts(List<Target> targets, int everyMillis) implements Fault {
         public Restarts {
             targets = List.copyOf(targets);
@@ -43,13 +43,16 @@ public sealed interface Fault {
         }
     }
 
-    /** How packets are kept from arriving. */
+    /** How a partition blocks packets. */
     enum Cut {
         DROP,
         REJECT
     }
 
-    /** Nothing passes between the sides; with {@code flapMillis} above 0 only every other such time. */
+    /**
+     * Blocks all packets between the sides. If {@code flapMillis} is positive, the partition switches on and off at
+     * that interval.
+     */
     record Partition(List<Target> side, List<Target> others, Cut cut, int flapMillis) implements Fault {
         public Partition {
             side = List.copyOf(side);
@@ -65,7 +68,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Nothing passes from one side to the other; the way back is open. */
+    /** Blocks packets in one direction only. */
     record OneWay(List<Target> from, List<Target> to) implements Fault {
         public OneWay {
             from = List.copyOf(from);
@@ -78,7 +81,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Each coordinator still reaches one that reaches the other, but these two do not see each other. */
+    /** Separates two coordinators from each other, while both still reach the third. */
     record Ring(Target one, Target other) implements Fault {
         @Override
         public FaultKind kind() {
@@ -86,7 +89,10 @@ public sealed interface Fault {
         }
     }
 
-    /** The leader reaches clients and participants, and hears its followers, but they do not hear it. */
+    /**
+     * Drops the leader's packets to its followers. The leader still receives theirs, and reaches clients and
+     * participants.
+     */
     record MuteLeader() implements Fault {
         @Override
         public FaultKind kind() {
@@ -94,7 +100,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Connections of the targets are killed again and again. */
+    /** Resets the targets' connections repeatedly. */
     record Reset(List<Target> targets, int everyMillis) implements Fault {
         public Reset {
             targets = List.copyOf(targets);
@@ -106,7 +112,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Packets to the targets get lost at random. */
+    /** Drops packets to the targets at random. */
     record Loss(List<Target> targets, int percent) implements Fault {
         public Loss {
             targets = List.copyOf(targets);
@@ -118,7 +124,7 @@ public sealed interface Fault {
         }
     }
 
-    /** Packets to the targets come late, each by another time, hence also in another order, and some not at all. */
+    /** Delays each packet to the targets by a random time, which also reorders them, and drops some. */
     record Delay(List<Target> targets, int millis, int jitterMillis, int lossPercent) implements Fault {
         public Delay {
             targets = List.copyOf(targets);
@@ -130,7 +136,7 @@ public sealed interface Fault {
         }
     }
 
-    /** The wall clock of the targets jumps, and runs at another rate from then on. */
+    /** Shifts the targets' wall clock and changes its rate. */
     record Clock(List<Target> targets, int offsetSeconds, int rateThousandths) implements Fault {
         public Clock {
             targets = List.copyOf(targets);
@@ -142,7 +148,7 @@ public sealed interface Fault {
         }
     }
 
-    /** The node and its disk are lost for ever, and another one of a new name takes its place on an empty disk. */
+    /** Destroys a node and its disk, and replaces it with a node that has a new name and an empty disk. */
     record Replace(Target target) implements Fault {
         @Override
         public FaultKind kind() {
@@ -150,7 +156,7 @@ public sealed interface Fault {
         }
     }
 
-    /** What the disk of a coordinator does. */
+    /** The kinds of disk fault. */
     enum DiskTrouble {
         FULL(FaultKind.DISK_FULL),
         SLOW(FaultKind.DISK_SLOW),
@@ -165,7 +171,7 @@ public sealed interface Fault {
         }
     }
 
-    /** The disks of these coordinators; {@code millis} is what each flush takes longer, where they are slow. */
+    /** A fault of the targets' disks. For a slow disk, {@code millis} is the added time per flush. */
     record Disk(List<Target> targets, DiskTrouble trouble, int millis) implements Fault {
         public Disk {
             targets = List.copyOf(targets);

@@ -6,7 +6,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What can be done to the hosts; the number is how often it is drawn, in proportion. 0 is in scenarios only. */
+/**
+ * The kinds of fault, each with its relative weight in random schedules. A kind with weight 0 occurs only in scenarios.
+ */
 public enum FaultKind {
     KILL(10),
     PAUSE(8),
@@ -38,16 +40,16 @@ public enum FaultKind {
         return weight;
     }
 
-    /** As it is written in {@code chaos.faults}. */
+    /** Returns the name as written in {@code chaos.faults}. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     /**
-     * Reads a list of names separated by commas; all kinds where it is empty.
+     * Parses a comma-separated list of names. An empty list selects all kinds.
      *
-     * @throws IllegalArgumentException if there is no such kind; the message lists those that there are
+     * @throws IllegalArgumentException if a name is unknown; the message lists the valid ones
      */
     public static Set<FaultKind> parse(String list) {
         Set<FaultKind> found = new TreeSet<>();

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Faults of one sort, one after the other, under names; nothing in them is random. */
+/** Named, deterministic schedules, each of which repeats one sort of fault. */
 public final class Scenarios {
 
     private static final List<Target> LEADER = List.of(Target.LEADER);
@@ -16,23 +16,25 @@ public final class Scenarios {
     private static final int STEPS_IN_A_ROUND = 5;
     private static final int QUIET_AT_FIRST = 2;
 
-    /** How a scenario goes: its faults in turn, how long each lasts, and how long it is quiet after each. */
+    /**
+     * The definition of a scenario: the faults to cycle through, the duration of each, and the quiet time after each.
+     */
     private record Pattern(int seconds, int quietSeconds, List<Fault> faults) {}
 
     private static final Map<String, Pattern> PATTERNS = patterns();
 
     private Scenarios() {}
 
-    /** All names. */
+    /** Returns the names of all scenarios. */
     public static List<String> names() {
         return List.copyOf(PATTERNS.keySet());
     }
 
     /**
-     * The scenarios of those names, separated by commas, one after the other.
+     * Returns a schedule that runs the comma-separated scenarios in sequence.
      *
-     * @param times how many faults of each
-     * @throws IllegalArgumentException if there is none of that name; the message lists those that there are
+     * @param times the number of faults per scenario
+     * @throws IllegalArgumentException if a name is unknown; the message lists the valid ones
      */
     public static Schedule named(String names, int times) {
         List<Round> rounds = new ArrayList<>();
@@ -134,7 +136,7 @@ public final class Scenarios {
                 new Fault.Clock(List.of(Target.TRANSFER), 400, 1_000));
     }
 
-    /** On the leader, on one follower, on all. */
+    /** Returns the disk fault on the leader, then on one follower, then on all nodes. */
     private static List<Fault> disk(DiskTrouble trouble, int millis) {
         return List.of(
                 new Fault.Disk(LEADER, trouble, millis),

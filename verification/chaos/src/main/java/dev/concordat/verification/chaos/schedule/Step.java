@@ -1,10 +1,11 @@
 package dev.concordat.verification.chaos.schedule;
 
 /**
- * A fault and its time.
+ * A fault and its timing.
  *
- * @param atSeconds after the beginning of its round
- * @param seconds how long it lasts
+ * @param atSeconds the start, relative to the start of the round
+ * @param seconds the duration
+ * @param fault the fault to inject
  */
 public record Step(int atSeconds, int seconds, Fault fault) {
 

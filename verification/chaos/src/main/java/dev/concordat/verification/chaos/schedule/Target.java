@@ -3,7 +3,10 @@ package dev.concordat.verification.chaos.schedule;
 import java.util.List;
 import java.util.Locale;
 
-/** A host by its role. Who leads is seen only when the fault comes, so that a schedule follows from its seed. */
+/**
+ * A host, identified by its role. The leader is resolved only when the fault starts, so a schedule depends only on its
+ * seed.
+ */
 public enum Target {
     LEADER,
     FOLLOWER,
@@ -18,7 +21,7 @@ public enum Target {
     /** The three coordinators. */
     public static final List<Target> COORDINATORS = List.of(LEADER, FOLLOWER, OTHER_FOLLOWER);
 
-    /** The services that take part, and their databases. */
+    /** The participating services and their databases. */
     public static final List<Target> PARTICIPANTS = List.of(BANK_A, BANK_B, TRANSFER, DB_A, DB_B);
 
     public boolean isCoordinator() {
@@ -29,7 +32,7 @@ public enum Target {
         return this == DB_A || this == DB_B;
     }
 
-    /** As hosts and processes are called, except for the roles of coordinators. */
+    /** Returns the name of the host and its process, or the role name for a coordinator. */
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

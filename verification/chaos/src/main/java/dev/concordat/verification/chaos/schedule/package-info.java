@@ -1,4 +1,4 @@
-/** Which faults come when, drawn from a seed alone. Pure: knows no clock, no process and no machine. */
+/** Fault schedules, generated from a seed alone. Pure: the package uses no clock, process or machine state. */
 @NullMarked
 package dev.concordat.verification.chaos.schedule;
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class SettingsTest {
 
     @Test
-    void withoutASeedAFreshOneIsTakenAndTold() {
+    void usesAndReportsAFreshSeedIfNoneIsGiven() {
         Settings settings = Settings.of(new Properties(), 42);
 
         assertThat(settings.schedule().seed()).isEqualTo(42);
@@ -19,7 +19,7 @@ class SettingsTest {
     }
 
     @Test
-    void theReplayFlagsBringTheSameSchedule() {
+    void replayFlagsReproduceTheSchedule() {
         Settings first = Settings.of(of("chaos.seed", "9", "chaos.minutes", "5", "chaos.faults", "kill,clock"), 1);
         Settings again = Settings.of(fromFlags(first.replay()), 2);
 
@@ -27,7 +27,7 @@ class SettingsTest {
     }
 
     @Test
-    void everyScenarioHasAsManyFaultsAsAskedFor() {
+    void everyScenarioHasTheRequestedNumberOfFaults() {
         for (String name : Scenarios.names()) {
             assertThat(Settings.of(of("chaos.scenario", name, "chaos.times", "7"), 1)
                             .schedule()
@@ -39,14 +39,14 @@ class SettingsTest {
     }
 
     @Test
-    void anUnknownScenarioIsRefusedWithTheKnownOnes() {
+    void rejectsUnknownScenarioAndListsValidOnes() {
         assertThatThrownBy(() -> Settings.of(of("chaos.scenario", "flood"), 1))
                 .hasMessageContaining("flood")
                 .hasMessageContaining("kill-leader");
     }
 
     @Test
-    void wordsInPlaceOfNumbersAreRefused() {
+    void rejectsNonNumericValues() {
         assertThatThrownBy(() -> Settings.of(of("chaos.minutes", "some"), 1)).hasMessageContaining("chaos.minutes");
     }
 

@@ -1,4 +1,4 @@
-/** Tests of the flags of a campaign. */
+/** Tests of the flags of a chaos run. */
 @NullMarked
 package dev.concordat.verification.chaos.campaign;
 

@@ -12,7 +12,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.jboss.byteman.agent.Main;
 
-/** Byteman with our rules, to be put into the processes of a stack by an environment variable. */
+/** The Byteman agent with the crash rules, attached to a stack's processes through an environment variable. */
 final class Agent {
 
     private final Path rules;
@@ -25,7 +25,7 @@ final class Agent {
         this.byteman = byteman;
     }
 
-    /** Writes what it needs into that directory. */
+    /** Writes the rule script and the helper jar into the given directory. */
     static Agent in(Path directory, List<String> rules) {
         try {
             Path script = Files.writeString(directory.resolve("points.btm"), String.join("\n", rules));
@@ -60,7 +60,7 @@ final class Agent {
         jar.closeEntry();
     }
 
-    /** Words before a command, so that its JVM obeys the orders in that directory. */
+    /** Returns the command prefix that attaches the agent and sets the directory of its control files. */
     List<String> prefix(Path orders) {
         return List.of(
                 "env",

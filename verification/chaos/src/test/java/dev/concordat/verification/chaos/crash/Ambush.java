@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.TimeUnit;
 
-/** One process' orders: where it is to be caught, and whether it was. Thread-safe. */
+/** Arms a crash point in one process and detects when it is reached. Thread-safe. */
 final class Ambush {
 
-    /** Includes a start of the process on a busy machine. */
+    /** Long enough for a process to start on a busy machine. */
     private static final long LIMIT_NANOS = TimeUnit.MINUTES.toNanos(3);
 
     private final Path directory;
@@ -31,7 +31,7 @@ final class Ambush {
         return directory;
     }
 
-    /** The next thread of the process that comes by meets the deed; what was left of earlier orders is gone. */
+    /** Arms the point, so that the next thread to reach it triggers the action. Clears any earlier state. */
     void lay(String point, Deed deed) {
         lift();
         try {
@@ -43,7 +43,7 @@ final class Ambush {
         }
     }
 
-    /** Waits until the point was reached; an error if nobody comes by, since then the row would prove nothing. */
+    /** Waits until the point is reached. Fails otherwise, because the scenario would prove nothing. */
     void awaitReached() {
         long end = System.nanoTime() + LIMIT_NANOS;
         while (!wasReached()) {
@@ -58,7 +58,7 @@ final class Ambush {
         return Files.exists(directory.resolve(Trapdoor.REACHED));
     }
 
-    /** Whoever is held goes on. */
+    /** Releases the thread that is held at the point. */
     void release() {
         try {
             Files.writeString(directory.resolve(Trapdoor.RELEASED), "");
@@ -67,7 +67,7 @@ final class Ambush {
         }
     }
 
-    /** Takes the order back; whoever is held goes on. */
+    /** Disarms the point and releases any held thread. */
     void lift() {
         try {
             Files.deleteIfExists(directory.resolve(Trapdoor.ARMED));

@@ -18,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An initiator that never gives up: asks one coordinator after the other until it knows the outcome, as the contract says.
- * Moves 1.00 from an account of bank-a to the one of bank-b with the same number. Thread-safe.
+ * An initiator that retries at one coordinator after another until it knows the outcome, as the API contract requires.
+ * It moves 1.00 from an account at bank-a to the account with the same number at bank-b. Thread-safe.
  */
 final class Client {
 
@@ -36,7 +36,11 @@ final class Client {
     private final TransferClient transfers;
     private final Consumer<String> begun;
 
-    /** @param begun is told of every transaction that is not one of the transfer service */
+    /**
+     * Creates the client.
+     *
+     * @param begun receives the id of every transaction that does not go through the transfer service
+     */
     Client(CoordinatorClient coordinators, URI bankA, URI bankB, URI transferService, Consumer<String> begun) {
         this.begun = begun;
         this.coordinators = coordinators;
@@ -46,14 +50,14 @@ final class Client {
     }
 
     /**
-     * How it ended.
+     * The outcome of a transaction.
      *
-     * @param transaction null where the transfer service kept it to itself
+     * @param transaction the id, or null if the transfer service did not return it
      * @param committed whether the money has moved
      */
     record Outcome(@Nullable String transaction, boolean committed) {}
 
-    /** Does what makes a thread come by; begins at that coordinator. */
+    /** Runs the workload that reaches a crash point, starting at the given coordinator. */
     Outcome act(CrashPoint.Manner manner, String node, int account) {
         return switch (manner) {
             case CARRIED, SNAPSHOT -> carried(newId(), node, account);
@@ -63,12 +67,12 @@ final class Client {
         };
     }
 
-    /** Works at both banks and commits with their votes; aborts if the work fails. */
+    /** Writes at both banks and commits with their votes, or aborts if a write fails. */
     Outcome carried(String transaction, String node, int account) {
         return work(transaction, account) ? commit(transaction, node) : abort(transaction, node);
     }
 
-    /** Commits with what both banks voted. */
+    /** Commits with a branch list that contains both banks' votes. */
     Outcome commit(String transaction, String node) {
         return decide(transaction, node, true, """
                 {"await":"decision","branches":[{"branch":"1","participant":"bank-a","vote":"prepared"},
@@ -127,28 +131,28 @@ final class Client {
         }
     }
 
-    /** Whether to ask again; also after 500, which promises nothing, like a broken connection. */
+    /** Whether to retry. That includes a 500, which guarantees as little as a broken connection. */
     private static boolean isOpen(Seen seen) {
         return seen == Seen.UNKNOWN || seen == Seen.REFUSED || seen == Seen.UNEXPECTED;
     }
 
-    /** Whether both branches say that they are prepared. */
+    /** Writes at both banks, and returns whether both branches voted prepared. */
     boolean work(String transaction, int account) {
         return book(bankA, transaction, "1", account, "-1.00") == Booked.PREPARED
                 && book(bankB, transaction, "2", account, "1.00") == Booked.PREPARED;
     }
 
-    /** What a bank said of its branch. */
+    /** A bank's response for its branch. */
     enum Booked {
-        /** That it is prepared. */
+        /** The branch is prepared. */
         PREPARED,
-        /** That it is not. */
+        /** The branch is not prepared. */
         REFUSED,
-        /** Nothing. */
+        /** There was no response. */
         UNKNOWN
     }
 
-    /** Books as a branch. */
+    /** Posts a ledger entry as a branch of the transaction. */
     Booked book(URI bank, String transaction, String branch, int account, String amount) {
         HttpRequest request = HttpRequest.newBuilder(bank.resolve("/accounts/" + account + "/entries"))
                 .timeout(Duration.ofSeconds(20))
@@ -191,7 +195,7 @@ final class Client {
         }
     }
 
-    /** One coordinator after the other, for as long as a process may need to start. */
+    /** Cycles through the coordinators, for as long as a process may need to start. */
     private final class Rounds {
         private final List<String> nodes = coordinators.nodes();
         private final long end = System.nanoTime() + PATIENCE_NANOS;
@@ -215,7 +219,7 @@ final class Client {
         }
     }
 
-    /** A new identifier, made as any client can. */
+    /** Generates a transaction id, as any client can. */
     String newId() {
         long millis = System.currentTimeMillis();
         StringBuilder text = new StringBuilder();

@@ -15,15 +15,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 
-/** Rows about what coordinators answer: two at once, very many, and after one has died. Each throws a {@link Violation}. */
+/**
+ * Fault-matrix scenarios for coordinator responses: under concurrent requests, under a flood of requests, and after a
+ * node failure. Each throws a {@link Violation} if a guarantee is broken.
+ */
 final class CoordinatorRows {
 
     private static final int ASKERS = 8;
 
-    /** Where a leader finds out that it leads no more. */
+    /** The point at which a leader checks whether it is still the leader. */
     private static final String LOOKS_WHETHER_IT_LEADS = "LOOKS_WHETHER_IT_LEADS";
 
-    /** The rule of the agent for it. */
+    /** The agent rule for that point. */
     static final String RULE = """
             RULE LOOKS_WHETHER_IT_LEADS
             CLASS org.apache.ratis.server.impl.LeaderStateImpl
@@ -44,11 +47,12 @@ final class CoordinatorRows {
     }
 
     /**
-     * H1: somebody begins and begins, and never commits. All of it is aborted at its deadline or refused, nobody dies of
-     * it, and others go on.
+     * H1: a client begins many transactions and commits none. Each must be rejected or aborted at its deadline, no node
+     * may crash, and other clients must make progress.
      */
     void begunAndNeverCommitted(int times) {
-        // Until the last one is begun, at a thousand a second: on a slower machine not all of them are open together.
+        // Lasts until the last begin at 1,000 per second. On a slower machine, not all transactions are open at the
+        // same time.
         Duration timeout = Duration.ofSeconds(10).plusMillis(times);
         List<Long> before = processes();
         long begin = System.nanoTime();
@@ -74,7 +78,7 @@ final class CoordinatorRows {
         await().atMost(timeout.plus(Scene.LIMIT)).until(() -> count("active") == 0 && count("aborting") == 0);
         System.out.println("nothing of it is open after " + secondsSince(begin) + " s, timeouts " + timeout);
         Violation.unless(count("aborted") > 0, "H1: what was begun and not committed is not aborted");
-        // Their heaps are bounded (-Xmx), and a process whose memory runs out ends itself.
+        // The heaps are bounded (-Xmx), and a process that runs out of memory exits.
         Violation.unless(
                 processes().equals(before)
                         && rig.stack().coordinators().stream().allMatch(JavaProcess::isAlive),
@@ -87,7 +91,7 @@ final class CoordinatorRows {
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - begin);
     }
 
-    /** How many there are of a status, on the first page; -1 if nobody says so. */
+    /** Returns the number of transactions with the status on the first page, or -1 if there is no response. */
     private int count(String status) {
         JsonNode items = rig.coordinators()
                 .page(scene.node(0), "/v1/transactions?limit=1&status=" + status)
@@ -99,7 +103,7 @@ final class CoordinatorRows {
         return rig.stack().coordinators().stream().map(JavaProcess::pid).toList();
     }
 
-    /** A2: two nodes are asked to commit at the same moment. */
+    /** A2: two nodes receive the same commit concurrently. */
     void askedTwiceAtOnce() {
         String transaction = rig.client().newId();
         rig.client().work(transaction, rig.nextAccount());
@@ -110,7 +114,7 @@ final class CoordinatorRows {
         Violation.unlessEmpty(rig.judge().judge(one));
     }
 
-    /** A3: a commit and an abort at the same moment. */
+    /** A3: a commit and an abort arrive concurrently. */
     void committedAndAbortedAtOnce(int times) {
         List<Client.Outcome> all = new ArrayList<>();
         for (int i = 0; i < times; i++) {
@@ -129,8 +133,8 @@ final class CoordinatorRows {
     }
 
     /**
-     * S14: a leader stands still while another one is elected and decides, and goes on, but does not look yet whether it
-     * leads.
+     * S14: a leader is paused while a new one is elected and decides. It then resumes and serves reads before it checks
+     * its leadership.
      */
     void aLeaderThatStoodStillTellsNothingOld(int times) {
         for (int i = 0; i < times; i++) {
@@ -139,7 +143,7 @@ final class CoordinatorRows {
             String transaction = rig.client().newId();
             rig.ambush(leader).lay(LOOKS_WHETHER_IT_LEADS, Deed.HOLD);
             rig.ambush(leader).awaitReached();
-            // Nothing is committed from now on that it has not had confirmed.
+            // After this read, the leader has confirmed everything that is committed.
             rig.coordinators().get("judge", leader.name(), transaction);
             Rig.signal("STOP", leader);
             await().atMost(Scene.LIMIT).until(() -> rig.isLedByAnotherThan(leader));
@@ -162,7 +166,7 @@ final class CoordinatorRows {
         }
     }
 
-    /** S14: what one node has acknowledged, the next call at any other one sees. */
+    /** S14: after one node acknowledges a decision, the next call to any other node sees it. */
     void readsAreRecent(int times) {
         for (int i = 0; i < times; i++) {
             String transaction = rig.client().newId();
@@ -176,7 +180,7 @@ final class CoordinatorRows {
         }
     }
 
-    /** F1: a follower dies again while it catches up. */
+    /** F1: a follower crashes again while it catches up. */
     void aFollowerDiesWhileItCatchesUp() {
         JavaProcess follower = rig.followersOf(rig.leader()).getFirst();
         follower.kill();

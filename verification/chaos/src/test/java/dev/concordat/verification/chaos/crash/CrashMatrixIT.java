@@ -20,22 +20,22 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Every named point, in the ways that {@code crash.ways} names ({@code all} for all): afterwards everybody says the same of
- * the transaction, nothing is left in doubt, and no money was made or lost. Without that property, a kill at some of them.
- * {@code crash.points} selects points by a regular expression.
+ * Injects a failure at every crash point, in the ways that {@code crash.ways} lists ({@code all} for all). Afterwards
+ * all parties must agree on the outcome, nothing may be in doubt, and money must be conserved. Without that property,
+ * the test kills at a subset of the points. {@code crash.points} selects points by a regular expression.
  */
 class CrashMatrixIT {
 
-    /** Includes starts of processes on a busy machine. */
+    /** Long enough for processes to start on a busy machine. */
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
-    /** Of anybody but the leader, which stands still until another one leads. */
+    /** The pause of any process except the leader, which is paused until another node is elected. */
     private static final int PAUSE_MILLIS = 1_500;
 
-    /** Exit code of a node that cannot apply an entry (contract.md 5). */
+    /** The exit code of a node that cannot apply a log entry (contract.md, section 5). */
     private static final int LOG_CANNOT_BE_TRUSTED = 2;
 
-    /** Empty for what every build does. */
+    /** Empty in a default build. */
     private static final String NAMED = System.getProperty("crash.ways", "");
 
     private static final List<Way> WAYS =
@@ -73,7 +73,7 @@ class CrashMatrixIT {
 
     @ParameterizedTest(name = "{0} {1}")
     @MethodSource("rows")
-    void theSystemComesOutOfItRight(Way way, CrashPoint point) {
+    void systemRecoversConsistentlyFromFailureAtCrashPoint(Way way, CrashPoint point) {
         assumeTrue(way != Way.POWER_CUT || DiskNeeds.MISSING.isEmpty(), DiskNeeds::text);
         rig.judge().tolerateErrors(way == Way.THROW);
         JavaProcess leader = rig.leader();
@@ -87,7 +87,7 @@ class CrashMatrixIT {
                 task -> Thread.ofVirtual().start(task));
         if (point.manner() == CrashPoint.Manner.SNAPSHOT) {
             outcome.join();
-            // Answered when the snapshot is there, and so perhaps never.
+            // The response comes only after the snapshot is written, so it may never arrive.
             var unused = CompletableFuture.runAsync(
                     () -> rig.coordinators().snapshot(leader.name()),
                     task -> Thread.ofVirtual().start(task));
@@ -106,9 +106,8 @@ class CrashMatrixIT {
 
     private static void strike(Way way, CrashPoint point, JavaProcess victim, JavaProcess leader) {
         if (point.isAlone()) {
-            // The thread that is held has the log's lock, so nothing was sent; now nobody can hear it either, and what
-            // is
-            // appended gets to the leader's own disk, and nowhere else.
+            // The held thread has the log's lock, so nothing has been sent yet. With the followers stopped, the
+            // appended entry reaches only the leader's own disk.
             rig.followersOf(leader).forEach(follower -> Rig.signal("STOP", follower));
             Pause.millis(200);
         }

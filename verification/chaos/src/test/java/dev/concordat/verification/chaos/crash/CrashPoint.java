@@ -14,7 +14,7 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/** The named points, as places in the code. The first part of a name is the row of the fault matrix. */
+/** The named code locations at which failures are injected. A name's prefix is its row in the fault matrix. */
 enum CrashPoint {
     C1_BEFORE_BEGIN_IS_APPENDED(LEADER, BEGUN, Places.GROUP, "AT ENTRY", "$1", "Begin["),
     C2_BEGIN_APPENDED_ON_THE_LEADER_ALONE(LEADER, BEGUN, Places.LOG, "AT EXIT", Places.APPENDED, "Begin["),
@@ -73,7 +73,7 @@ enum CrashPoint {
         this.part = part;
     }
 
-    /** Who comes by. */
+    /** The process that reaches the point. */
     enum Victim {
         LEADER,
         FOLLOWER,
@@ -81,17 +81,17 @@ enum CrashPoint {
         TRANSFER_SERVICE
     }
 
-    /** What somebody does, so that a thread comes by. */
+    /** The workload that makes a thread reach the point. */
     enum Manner {
-        /** Works at both banks and commits with the list of what they voted. */
+        /** Writes at both banks and commits with a branch list that contains their votes. */
         CARRIED,
-        /** Begins, works, enlists without votes, and commits, so that the votes are asked for. */
+        /** Begins, writes, enlists without votes and commits, which forces a voting round. */
         BEGUN,
-        /** Works at both banks and aborts. */
+        /** Writes at both banks and aborts. */
         ABORTED,
-        /** Asks the transfer service. */
+        /** Calls the transfer service. */
         TRANSFER,
-        /** Works and commits, then wants a snapshot. */
+        /** Writes and commits, then requests a snapshot. */
         SNAPSHOT
     }
 
@@ -103,7 +103,7 @@ enum CrashPoint {
         return manner;
     }
 
-    /** The points at which every build kills; the others would take too long there. */
+    /** The points that every build tests with a kill. Testing all of them would take too long. */
     static final Set<CrashPoint> IN_EVERY_BUILD = EnumSet.of(
             C6_DECISION_APPENDED_ON_THE_LEADER_ALONE,
             C7_DECISION_APPLIED_BEFORE_THE_REPLY,
@@ -112,12 +112,12 @@ enum CrashPoint {
             P6_COMMITTED_AND_NOT_ACKNOWLEDGED,
             I1_BEFORE_THE_COMMIT_IS_SENT);
 
-    /** Whether what was appended must stay on the leader: nobody else can hear it. */
+    /** Whether the appended entry must stay on the leader, without reaching any follower. */
     boolean isAlone() {
         return location.equals("AT EXIT") && place.equals(Places.LOG);
     }
 
-    /** Whether the transaction is committed; empty where either outcome is right. */
+    /** Returns whether the transaction must commit, or empty if either outcome is valid. */
     Optional<Boolean> expected(Way way) {
         if (manner == ABORTED) {
             return Optional.of(false);
@@ -147,7 +147,7 @@ enum CrashPoint {
         };
     }
 
-    /** Words of a rule of the agent. */
+    /** Returns the Byteman rule for this point. */
     String rule() {
         return """
                 RULE %s
@@ -160,7 +160,7 @@ enum CrashPoint {
                 """.formatted(name(), place, location, name(), seen, part, name());
     }
 
-    /** Classes and methods. */
+    /** The classes and methods of the points, in Byteman syntax. */
     private static final class Places {
         static final String COORDINATOR = "CLASS dev.concordat.coordinator.";
         static final String PARTICIPANT = "CLASS dev.concordat.participant.";

@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Rows in which a database dies, refuses, loses work, or is changed by hand. Each throws a {@link Violation}. */
+/**
+ * Fault-matrix scenarios in which a database crashes, rejects or loses work, or is changed manually. Each throws a
+ * {@link Violation} if a guarantee is broken.
+ */
 final class DatabaseRows {
 
     private final Rig rig;
@@ -26,12 +29,12 @@ final class DatabaseRows {
         this.scene = new Scene(rig);
     }
 
-    /** D1: the database dies while a branch is at that point. */
+    /** D1: the database crashes while a branch is at the given point. */
     void theDatabaseDies(CrashPoint at) {
         whileHeld(at, rig.stack().postgres()::crash);
     }
 
-    /** D1: its machine loses its power; needs a disk of its own. */
+    /** D1: the database's machine loses power. Requires a separate disk. */
     void theDatabaseLosesItsPower(CrashPoint at) {
         whileHeld(at, () -> rig.disks().cutPower(rig.stack().postgres()));
     }
@@ -54,7 +57,7 @@ final class DatabaseRows {
         Violation.unlessEmpty(rig.judge().judge(ended));
     }
 
-    /** D4: all connections in the pools are dead at once. */
+    /** D4: all pooled connections break at the same time. */
     void theDatabaseIsRestarted() {
         rig.stack().postgres().stop();
         rig.stack().postgres().restart();
@@ -62,7 +65,7 @@ final class DatabaseRows {
         Violation.unlessEmpty(rig.judge().judgeBooks());
     }
 
-    /** D5: somebody else has taken all slots for prepared transactions. */
+    /** D5: another application has taken all slots for prepared transactions. */
     void noSlotsAreLeft() {
         String prepared = rig.client().newId();
         int account = rig.nextAccount();
@@ -103,8 +106,8 @@ final class DatabaseRows {
     }
 
     /**
-     * D6, S6: both branches of a decided transaction are ended by hand in the database, before they were told. They are
-     * at the same bank, so that it does not matter for the total.
+     * D6, S6: both branches of a decided transaction are finished manually in the database before they receive the
+     * decision. They are at the same bank, so the total is unaffected.
      */
     void endedByHand(boolean committedByHand) {
         String transaction = preparedAtBankB();
@@ -133,7 +136,10 @@ final class DatabaseRows {
         Violation.unlessEmpty(rig.judge().judgeBooks());
     }
 
-    /** D6, S7: both branches are committed by hand and aborted then; nobody says that they are aborted. */
+    /**
+     * D6, S7: both branches are committed manually, and the transaction is then aborted. They must not be reported as
+     * aborted.
+     */
     void committedByHandAndAborted() {
         String transaction = preparedAtBankB();
         finish("commit", transaction);
@@ -151,7 +157,7 @@ final class DatabaseRows {
         Violation.unless(
                 rig.judge().audit().toString().contains(transaction), "D6: the audit does not see " + transaction);
 
-        // What an operator does then: undo it by hand, and say so.
+        // Repair it as an operator would: undo the work manually and resolve the branches.
         inBankB("update account set balance_cents = balance_cents - (select amount_cents from ledger_entry e"
                 + " where e.account_id = account.id and e.transaction_id = '" + transaction + "') where id in"
                 + " (select account_id from ledger_entry where transaction_id = '" + transaction + "')");
@@ -187,7 +193,7 @@ final class DatabaseRows {
         }
     }
 
-    /** P3: the connection breaks while PREPARE is under way, and nobody gives it another try. */
+    /** P3: the connection breaks while PREPARE is in flight, and the call is not retried. */
     void theAnswerOfPrepareIsLost(Relay.Loss loss) {
         Undecided work = prepareWhile(loss);
         boolean done = loss == Relay.Loss.REPLY;
@@ -201,7 +207,9 @@ final class DatabaseRows {
         Violation.unlessEmpty(rig.judge().judge(ended));
     }
 
-    /** P3: a PREPARE of a broken connection is done after its branch was said to be lost, or even after its abort. */
+    /**
+     * P3: the PREPARE of a broken connection executes after its branch was reported as lost, or even after its abort.
+     */
     void prepareComesLate(boolean afterTheAbort) {
         Undecided work = prepareWhile(Relay.Loss.LATE);
         Violation.unless(
@@ -225,7 +233,7 @@ final class DatabaseRows {
 
     private record Undecided(String transaction, Client.Booked told, Relay.Break broken) {}
 
-    /** Works at both banks, while the way to the second one's database breaks. */
+    /** Writes at both banks while the second bank's database connection breaks. */
     private Undecided prepareWhile(Relay.Loss loss) {
         int account = rig.nextAccount();
         String transaction = rig.client().newId();
@@ -236,7 +244,7 @@ final class DatabaseRows {
         return new Undecided(transaction, told, broken);
     }
 
-    /** P9: the work failed without anybody noticing, so that PREPARE rolls it back and says nothing. */
+    /** P9: the work fails unnoticed, so that PREPARE would roll it back silently. */
     void theWorkHasFailedUnseen() {
         rig.ambush(rig.stack().bankB()).lay(CrashPoint.P2_WORKED_AND_NOT_PREPARED.name(), Deed.SPOIL);
         String transaction = rig.client().newId();
@@ -246,7 +254,7 @@ final class DatabaseRows {
         Violation.unlessEmpty(rig.judge().judge(rig.client().abort(transaction, scene.node(0))));
     }
 
-    /** P9: a constraint that is looked at last, at PREPARE, does not hold. */
+    /** P9: a deferred constraint fails at PREPARE. */
     void aConstraintFailsAtPrepare() {
         String transaction = rig.client().newId();
         inBankB("""

@@ -8,17 +8,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Whether this machine lets us make disks, found out by making one. */
+/** Checks whether loop disks can be created on this machine, by creating one. */
 final class DiskNeeds {
 
-    /** What is missing, in sentences; empty where disks can be made. */
+    /** One sentence per missing prerequisite; empty if disks can be created. */
     static final List<String> MISSING = find();
 
     private static final int MEGABYTES = 8;
 
     private DiskNeeds() {}
 
-    /** The same as one text, for a row that is skipped. */
+    /** Returns the missing prerequisites as the message of a skipped test. */
     static String text() {
         return String.join(" ", MISSING);
     }

@@ -13,7 +13,10 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows in which a disk is full, fails, or loses its power; they need disks of their own. Each throws a {@link Violation}. */
+/**
+ * Fault-matrix scenarios in which a disk is full, fails or loses power. They require separate disks. Each throws a
+ * {@link Violation} if a guarantee is broken.
+ */
 final class DiskRows {
 
     private final Rig rig;
@@ -24,7 +27,7 @@ final class DiskRows {
         this.scene = new Scene(rig);
     }
 
-    /** D2: the database cannot flush its log any more, and ends itself; what was prepared before is committed. */
+    /** D2: the database cannot flush its WAL and panics. Previously prepared work must still commit. */
     void theDiskOfTheDatabaseFails() {
         String prepared = rig.client().newId();
         rig.client().work(prepared, rig.nextAccount());
@@ -39,7 +42,7 @@ final class DiskRows {
         Violation.unlessEmpty(rig.judge().judge(ended));
     }
 
-    /** D3: nothing more fits on the disk of the database; what is prepared ends, at the latest when there is room. */
+    /** D3: the database's disk is full. Prepared work must finish, at the latest when space is freed. */
     void theDiskOfTheDatabaseIsFull() {
         String prepared = rig.client().newId();
         rig.client().work(prepared, rig.nextAccount());
@@ -57,7 +60,7 @@ final class DiskRows {
         Violation.unlessEmpty(rig.judge().judge(ended));
     }
 
-    /** Takes room until the server says that there is none; it may end itself over that. */
+    /** Writes until the server reports a full disk, which may make it exit. */
     private SQLException growUntilRefused() {
         try (Connection connection = rig.stack().bankDatabase(1).connect();
                 Statement statement = connection.createStatement()) {
@@ -76,7 +79,7 @@ final class DiskRows {
         }
     }
 
-    /** B2, S5: all coordinators lose their power right after they have answered; needs disks of their own. */
+    /** B2, S5: all coordinators lose power right after they have responded. Requires separate disks. */
     void allLosePowerAfterTheirAnswers(int transactions) {
         List<Client.Outcome> acknowledged = new ArrayList<>();
         for (int i = 0; i < transactions; i++) {

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A disk for each coordinator and one for the database server, which can fail, fill up and lose their power. */
+/** Separate disks for each coordinator and for the database server, which can fail, fill up and lose power. */
 final class Disks implements AutoCloseable {
 
-    /** Well above the floor below which a coordinator takes no new work. */
+    /** Well above the free-space threshold below which a coordinator rejects new work. */
     private static final int MEGABYTES = 256;
 
     private static final String DATABASE = "db";
@@ -24,7 +24,7 @@ final class Disks implements AutoCloseable {
     private final Map<String, LoopDisk> byName = new TreeMap<>();
     private final Map<String, FaultControl> faults = new TreeMap<>();
 
-    /** Makes them below that directory, for coordinators of these names. */
+    /** Creates the disks in the given directory, for the database server and the named coordinators. */
     Disks(Path directory, List<String> nodes, boolean lies) {
         Tools tools = Tools.compile(directory.resolve("tools"));
         make(tools, directory, DATABASE);
@@ -43,17 +43,17 @@ final class Disks implements AutoCloseable {
         faults.put(name, new FaultControl(tools, directory.resolve(name + ".faults"), disk.path()));
     }
 
-    /** Where that coordinator keeps its data. */
+    /** Returns the coordinator's data directory. */
     Path dataOf(String node) {
         return disk(node).path().resolve("data");
     }
 
-    /** Words before the command of that coordinator. */
+    /** Returns the coordinator's command prefix. */
     List<String> prefixOf(String node) {
         return control(node).prefix();
     }
 
-    /** Where the database server keeps its data; its log lies elsewhere, so that it can still say that its disk is full. */
+    /** Returns the database server's site. Its log is on another disk, so that it can still report a full data disk. */
     PostgresSite databaseSite(int port, Path log) {
         return new PostgresSite(
                 control(DATABASE).prefix(),
@@ -68,31 +68,33 @@ final class Disks implements AutoCloseable {
         return disk(DATABASE);
     }
 
-    /** How the disk of the database server lies. */
+    /** Returns the fault control for the database server's disk. */
     FaultControl faultsOfDatabase() {
         return control(DATABASE);
     }
 
-    /** The disk of a coordinator forgets what was not flushed; the process dies. */
+    /** Simulates a coordinator's power failure: unflushed data is lost and the process is killed. */
     void cutPower(JavaProcess node) {
         cutPower(List.of(node));
     }
 
-    /** The same for several at the same moment. */
+    /** Simulates a simultaneous power failure of several coordinators. */
     void cutPower(List<JavaProcess> nodes) {
         nodes.forEach(node -> disk(node.name()).cutPower());
         nodes.forEach(JavaProcess::kill);
         nodes.forEach(node -> disk(node.name()).remount());
     }
 
-    /** The disk of the database server forgets what was not flushed; the server dies, and stays down. */
+    /**
+     * Simulates the database server's power failure: unflushed data is lost, and the server is killed and stays down.
+     */
     void cutPower(LocalPostgres server) {
         ofDatabase().cutPower();
         server.crash();
         ofDatabase().remount();
     }
 
-    /** The database's disk has room again and flushes. */
+    /** Frees the space on the database's disk and removes its flush faults. */
     void heal() {
         faultsOfDatabase().heal();
         ofDatabase().empty();

@@ -25,7 +25,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Many clients at once, a leader that stands still and one that dies: what they were told has an order, and adds up. */
+/**
+ * Runs concurrent clients while one leader is paused and another is killed. Their history must be linearizable, and the
+ * balances must match it.
+ */
 @Tag("long")
 class HistoryIT {
 
@@ -34,13 +37,13 @@ class HistoryIT {
     private static final int CLIENTS = 4;
     private static final int ENOUGH = 5 * CLIENTS;
 
-    /** Of this JVM, as whatever is left of it when a client gives up is told to it at its deadline. */
+    /** Lives as long as this JVM, because a transaction that a client abandons is delivered to it at the deadline. */
     private static final StubParticipant STUB = new StubParticipant("127.0.0.1");
 
     private final Rig rig = SharedRig.get();
 
     @Test
-    void whatManyClientsWereToldHasAnOrderAndAddsUp() throws IOException {
+    void concurrentHistoryIsLinearizableAndMatchesBalances() throws IOException {
         Path directory = Files.createDirectories(rig.stack().logs().resolve("history"));
         try (History history = new History(directory.resolve("calls.jsonl"))) {
             CoordinatorClient coordinators = rig.coordinators(history);
@@ -55,7 +58,7 @@ class HistoryIT {
             try {
                 Pause.millis(1_000);
                 disturb();
-                // A busy machine has hardly done anything meanwhile, and a short history shows nothing.
+                // A busy machine has done little by now, and a short history proves nothing.
                 await().atMost(LIMIT)
                         .until(() -> transfers.acknowledged().size() > ENOUGH
                                 && history.all().size() > ENOUGH);

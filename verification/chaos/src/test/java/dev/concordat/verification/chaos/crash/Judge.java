@@ -17,19 +17,19 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** Judges a healed system in which nobody asks for anything; what is wrong is told in sentences. Not thread-safe. */
+/** Verifies a healed system with no active clients, and returns violations as sentences. Not thread-safe. */
 final class Judge {
 
-    /** From healing to the last branch (L2, L3). */
+    /** The limit from healing until the last branch is finished (L2, L3). */
     private static final Duration DRAIN = Duration.ofSeconds(30);
 
-    /** From the deadline of a transaction to its decision (L1). */
+    /** The limit from a transaction's deadline to its decision (L1). */
     private static final Duration PAST_DEADLINE = Duration.ofSeconds(5);
 
-    /** Exit code of the command. */
+    /** The audit command's exit code for warnings. */
     private static final int WARNINGS = 4;
 
-    /** It takes two seconds: every build asks for it once, after all rows. */
+    /** The audit takes two seconds, so a default build runs it only once, after all scenarios. */
     private static final boolean AUDITS_EACH_TIME =
             !System.getProperty("crash.ways", "").isEmpty();
 
@@ -47,19 +47,22 @@ final class Judge {
         this.audit = AuditCommand.of(stack);
     }
 
-    /** The transfer service knows nothing of this transaction, since somebody else began it. May be told by any thread. */
+    /**
+     * Marks a transaction that was not begun by the transfer service and so has no record there. Callable from any
+     * thread.
+     */
     void hasNoRecord(String transaction) {
         withoutRecord.add(transaction);
     }
 
-    /** Whether code was made to throw: an answer 500 is right then, and says nothing. */
+    /** Sets whether an exception was injected. If so, a 500 response is valid and means an unknown outcome. */
     void tolerateErrors(boolean thrown) {
         errors = thrown ? Seen.UNKNOWN : Seen.UNEXPECTED;
     }
 
     /**
-     * Whether the answers to one client were right, and all else. The calls about a transaction of the transfer service are
-     * not ours, and so not judged.
+     * Verifies the databases and one client's responses. The transfer service's own coordinator calls are not recorded,
+     * and so not verified.
      */
     List<String> judge(Client.Outcome outcome) {
         List<String> wrong = new ArrayList<>(judgeBooks());
@@ -67,7 +70,7 @@ final class Judge {
         return wrong;
     }
 
-    /** Only the answers. */
+    /** Verifies only the responses. */
     List<String> judgeAnswers(Client.Outcome outcome) {
         List<String> wrong = new ArrayList<>();
         String transaction = outcome.transaction();
@@ -87,7 +90,7 @@ final class Judge {
         return wrong;
     }
 
-    /** Whether anything is prepared, unfinished or contradicted, and whether the books balance. */
+    /** Checks that nothing is prepared, unfinished or contradictory, and that the balances add up. */
     List<String> judgeBooks() {
         List<String> wrong = new ArrayList<>();
         wrong.addAll(within(DRAIN, () -> describe("left prepared", stack.books().prepared())));
@@ -99,12 +102,14 @@ final class Judge {
         return wrong;
     }
 
-    /** L1: what was begun and left, such as by a begin whose answer was lost, is aborted at its deadline. */
+    /**
+     * L1: checks that abandoned transactions, such as a begin whose response was lost, are aborted at their deadline.
+     */
     List<String> judgeAbandoned() {
         return within(CoordinatorClient.TIMEOUT.plus(PAST_DEADLINE), () -> describe("not ended", inState("active")));
     }
 
-    /** What the operator's command finds wrong, or in doubt. */
+    /** Runs the {@code audit} command and reports its findings, including in-doubt branches. */
     List<String> audit() {
         AuditCommand.Ended ended = audit.run(stack.bankDatabase(0).user(), "--json");
         return isClean(ended)
@@ -112,7 +117,7 @@ final class Judge {
                 : List.of("audit ended with " + ended.code() + ": " + ended.out() + ended.err());
     }
 
-    /** It warns of the stub of {@link HistoryIT}, which has no database. */
+    /** Ignores the warning about the stub participant of {@link HistoryIT}, which has no database. */
     private static boolean isClean(AuditCommand.Ended ended) {
         if (ended.code() == 0) {
             return !ended.out().contains("\"in-doubt\"");
@@ -132,7 +137,7 @@ final class Judge {
         return call.seen() == Seen.UNEXPECTED && call.detail().startsWith("500 ") ? call.as(errors) : call;
     }
 
-    /** What a node says of a transaction; asked again while it says nothing, as during an election. */
+    /** Queries a node for a transaction's state, and retries while it is unavailable, as during an election. */
     Seen told(String node, String transaction) {
         long end = System.nanoTime() + DRAIN.toNanos();
         Seen seen = coordinators.get("judge", node, transaction);

@@ -13,9 +13,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Each of seven broken builds must be caught by the row that is there for it, or the rows prove nothing. The build is
- * broken by a rule of the agent, or by a disk that lies; the row is one that the sound build passes, here or in
- * {@link RowsIT}. Takes some minutes, and so is no part of every build.
+ * Negative controls: each of seven mutants must be detected by its scenario, or the scenarios prove nothing. A mutant
+ * is created by an agent rule or by a disk that skips flushes. The unmodified build passes each scenario, here or in
+ * {@link RowsIT}. The test takes minutes, so a default build skips it.
  */
 @EnabledIfSystemProperty(named = "crash.ways", matches = "all")
 class NegativeControlsIT {
@@ -26,10 +26,12 @@ class NegativeControlsIT {
             .with("--concordat.outcome-retention=" + RETENTION);
 
     /**
-     * A broken build.
+     * A mutant.
      *
-     * @param row that must notice
-     * @param property that the row then says is violated
+     * @param name the display name
+     * @param setup the setup that injects the defect
+     * @param row the scenario that must detect it
+     * @param property the property that the scenario must report as violated
      */
     record Broken(String name, Setup setup, Consumer<Rig> row, String property) {
         @Override
@@ -124,7 +126,7 @@ class NegativeControlsIT {
     @ParameterizedTest
     @MethodSource("builds")
     @Timeout(600)
-    void aBrokenBuildIsCaught(Broken broken) {
+    void scenarioDetectsItsMutant(Broken broken) {
         needsRootIf(broken.setup().disks());
         try (Rig rig = new Rig(broken.setup())) {
             assertThatThrownBy(() -> broken.row().accept(rig))
@@ -134,7 +136,7 @@ class NegativeControlsIT {
     }
 
     @Test
-    void theSoundBuildKeepsWhatItAcknowledgedWhenAllLoseTheirPower() {
+    void unmodifiedBuildKeepsAcknowledgedDecisionsAfterPowerLoss() {
         needsRootIf(true);
         try (Rig rig = new Rig(Setup.USUAL.withDisks())) {
             powerCut(rig);
@@ -142,7 +144,7 @@ class NegativeControlsIT {
     }
 
     @Test
-    void theSoundBuildForgetsNoCommitThatSomebodyWaitsFor() {
+    void unmodifiedBuildRetainsCommitsWithUndeliveredBranches() {
         try (Rig rig = new Rig(FORGETFUL)) {
             longAbsence(rig);
         }

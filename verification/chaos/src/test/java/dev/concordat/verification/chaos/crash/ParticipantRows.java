@@ -12,7 +12,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Rows in which a participant is late, doubled, slow or gone. Each throws a {@link Violation}. */
+/**
+ * Fault-matrix scenarios in which a participant is late, duplicated, slow or down. Each throws a {@link Violation} if a
+ * guarantee is broken.
+ */
 final class ParticipantRows {
 
     private final Rig rig;
@@ -23,7 +26,7 @@ final class ParticipantRows {
         this.scene = new Scene(rig);
     }
 
-    /** P7, S11: the abort is there before the work is done, or before it is prepared. */
+    /** P7, S11: the abort arrives before the work is done, or before it is prepared. */
     void workAfterTheAbort(CrashPoint held) {
         int account = rig.nextAccount();
         String transaction = rig.client().newId();
@@ -45,7 +48,7 @@ final class ParticipantRows {
         Violation.unlessEmpty(rig.judge().judge(new Client.Outcome(transaction, false)));
     }
 
-    /** P8: another instance is given a branch that the first one works on; it votes no. */
+    /** P8: a second instance receives a branch that the first is working on, and must vote no. */
     void twoInstancesDoTheSameBranch() {
         JavaProcess second = rig.secondBankB();
         try {
@@ -70,7 +73,7 @@ final class ParticipantRows {
         }
     }
 
-    /** P10: a participant is gone; its transaction waits, others do not, and an operator can end it. */
+    /** P10: a participant is down. Its transaction waits, others do not, and an operator can resolve it. */
     void aParticipantIsGone() {
         String transaction = rig.client().newId();
         rig.client().work(transaction, rig.nextAccount());
@@ -102,7 +105,7 @@ final class ParticipantRows {
         Violation.unlessEmpty(rig.judge().judge(ended));
     }
 
-    /** P11: a participant does not answer in time when it is asked for its vote. */
+    /** P11: a participant does not respond to a prepare order in time. */
     void aParticipantIsTooSlow() {
         String transaction = rig.client().newId();
         rig.client().work(transaction, rig.nextAccount());
@@ -116,7 +119,7 @@ final class ParticipantRows {
         Violation.unlessEmpty(rig.judge().judge(new Client.Outcome(transaction, false)));
     }
 
-    /** S9, P10: a branch is out of reach for longer than outcomes are remembered; needs a short retention. */
+    /** S9, P10: a branch is unreachable for longer than the outcome retention. Requires a short retention. */
     void aBranchIsAwayForLongerThanTheRetention(Duration retention) {
         int account = rig.nextAccount();
         String transaction = rig.client().newId();
@@ -133,7 +136,7 @@ final class ParticipantRows {
         Violation.unless(
                 findings.booked().contains(transaction) && findings.unbalanced().isEmpty(),
                 "S1: acknowledged as committed, and not done everywhere: " + transaction);
-        // C10: only now it may be forgotten, and everybody has forgotten it.
+        // C10: only now may the transaction be forgotten, and every node forgets it.
         for (int i = 0; i < 3; i++) {
             String node = scene.node(i);
             await().atMost(retention.plus(Scene.LIMIT))

@@ -12,7 +12,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The places at which processes are ended or broken are in the code: whoever moves a method finds out before the matrix waits in vain. */
+/**
+ * Checks that the methods named by crash points and mutants exist, so that moving one fails here before the crash
+ * matrix times out.
+ */
 class PlacesTest {
 
     private static final Pattern PLACE =
@@ -25,14 +28,14 @@ class PlacesTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCrashPointIsInTheCode(CrashPoint point) {
+    void crashPointMethodExists(CrashPoint point) {
         assertThat(missing(point.rule())).isEmpty();
     }
 
-    /** Otherwise the rule is left out, and its point is never reached. */
+    /** Otherwise the agent skips the rule, and its point is never reached. */
     @ParameterizedTest
     @EnumSource
-    void whatACrashPointLooksAtIsAParameterThere(CrashPoint point) {
+    void crashPointRefersToAnExistingParameter(CrashPoint point) {
         Matcher place = PLACE.matcher(point.rule());
         Matcher parameter = PARAMETER.matcher(point.rule());
 
@@ -51,7 +54,7 @@ class PlacesTest {
                 .orElse(0);
     }
 
-    /** Of the method whose parenthesis was opened there. */
+    /** Counts the parameters of the method whose parameter list starts at the given offset. */
     private static int parameters(String source, int begin) {
         String list = source.substring(begin, source.indexOf(')', begin)).replaceAll("<[^<>]*(<[^<>]*>[^<>]*)*>", "");
         return list.isBlank() ? 0 : list.split(",", -1).length;
@@ -59,7 +62,7 @@ class PlacesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"NegativeControlsIT", "CoordinatorRows", "ParticipantRows", "DatabaseRows"})
-    void whatIsBrokenOnPurposeIsInTheCode(String test) throws IOException {
+    void methodsOfMutantRulesExist(String test) throws IOException {
         Path source = Path.of("src/test/java/dev/concordat/verification/chaos/crash", test + ".java");
 
         assertThat(missing(Files.readString(source))).isEmpty();
@@ -82,7 +85,7 @@ class PlacesTest {
                 .matcher(source);
     }
 
-    /** Empty if there is none. */
+    /** Returns the source of a type, or an empty string if it does not exist. */
     private static String source(String type) {
         Path file = Path.of(type.replace('.', '/') + ".java");
         return SOURCES.stream()

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way between a service and its database server, both on the loopback address, which can break at a certain message.
+ * A loopback TCP proxy between a service and its database server, which can break the connection at a given message.
  * Thread-safe.
  */
 final class Relay implements AutoCloseable {
@@ -29,7 +29,7 @@ final class Relay implements AutoCloseable {
         this.server = server;
     }
 
-    /** Listens on a free port and leads to that one. */
+    /** Starts a proxy on a free port that forwards to the given port. */
     static Relay to(int server) {
         try {
             Relay relay = new Relay(new ServerSocket(0, 50, InetAddress.getLoopbackAddress()), server);
@@ -40,29 +40,29 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    /** Where the client has to connect. */
+    /** Returns the port to which the client connects. */
     int port() {
         return door.getLocalPort();
     }
 
-    /** What becomes of a message; the client's connection breaks in any case. */
+    /** The fate of the intercepted message. The client's connection breaks in every case. */
     enum Loss {
-        /** The server never gets it. */
+        /** The server never receives the message. */
         REQUEST,
-        /** The server has done what it says, and its answer is lost. */
+        /** The server executes the message, and its response is lost. */
         REPLY,
-        /** The server gets it when it is let through. */
+        /** The server receives the message only when it is released. */
         LATE
     }
 
-    /** The next message to the server that has these words (ASCII) is lost in that way. */
+    /** Intercepts the next message to the server that contains the given ASCII text. */
     Break breakAt(String words, Loss loss) {
         Break next = new Break(words, loss);
         order.set(next);
         return next;
     }
 
-    /** One message that is lost. */
+    /** One intercepted message. */
     static final class Break {
         private static final long LIMIT_SECONDS = 60;
 
@@ -77,14 +77,14 @@ final class Relay implements AutoCloseable {
             this.loss = loss;
         }
 
-        /** Waits until it has come; an error if it does not, since then the row would prove nothing. */
+        /** Waits until the message is intercepted. Fails otherwise, because the scenario would prove nothing. */
         void awaitBroken() {
             if (!isDown(broken)) {
                 throw new AssertionError("nobody has sent: " + words);
             }
         }
 
-        /** The server gets it now, and has answered when this returns. For what was to be late. */
+        /** Releases a {@link Loss#LATE} message and waits until the server has responded. */
         void letThrough() {
             through.countDown();
             if (!isDown(over)) {
@@ -117,7 +117,7 @@ final class Relay implements AutoCloseable {
                 Socket client = door.accept();
                 Thread.ofVirtual().start(() -> lead(client));
             } catch (IOException e) {
-                // Closed, or a client that has gone away already.
+                // The proxy was closed, or the client has already disconnected.
             }
         }
     }
@@ -129,7 +129,7 @@ final class Relay implements AutoCloseable {
             beyond.setTcpNoDelay(true);
             new Lane(client, beyond).run();
         } catch (IOException e) {
-            // One end is gone; that the other one is closed says so.
+            // One side has disconnected. Closing the other side passes that on.
         }
     }
 
@@ -159,7 +159,10 @@ final class Relay implements AutoCloseable {
             }
         }
 
-        /** Also if the words come in two parts; then the server has the first one, which is no message. */
+        /**
+         * Also matches text that is split across two reads. The server then has only the first part, an incomplete
+         * message.
+         */
         private boolean has(String words, byte[] buffer, int length) {
             String seen = tail + new String(buffer, 0, length, StandardCharsets.ISO_8859_1);
             tail = seen.substring(Math.max(0, seen.length() - words.length() + 1));
@@ -181,7 +184,7 @@ final class Relay implements AutoCloseable {
             now.over.countDown();
         }
 
-        /** The server sends all answers to a message at once, after the last statement in it. */
+        /** Forwards the responses. The server sends all responses to a message together, after its last statement. */
         private void answer() {
             byte[] buffer = new byte[BUFFER];
             try (client;
@@ -191,7 +194,7 @@ final class Relay implements AutoCloseable {
                     client.getOutputStream().write(buffer, 0, length);
                 }
             } catch (IOException e) {
-                // As above.
+                // One side has disconnected. Closing the other side passes that on.
             }
         }
 

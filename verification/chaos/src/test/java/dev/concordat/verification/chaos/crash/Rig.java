@@ -35,10 +35,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The sample as processes that can be caught at named points, with everything to heal it. Not thread-safe. */
+/** Runs the sample as processes with crash points, and heals it after a fault. Not thread-safe. */
 final class Rig implements AutoCloseable {
 
-    /** As long as {@link JavaProcess} gives a process to start. */
+    /** The same as the startup limit of {@link JavaProcess}. */
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
     private static final int NODES = 3;
@@ -59,7 +59,7 @@ final class Rig implements AutoCloseable {
     private final Judge judge;
     private int accounts;
 
-    /** Starts everything; what was started ends if that fails. */
+    /** Starts all processes, and stops them again if that fails. */
     Rig(Setup setup) {
         this.directory = temporary(Path.of("/tmp"), "concordat-crash-");
         this.leash = ProcessLeash.around(directory);
@@ -153,14 +153,14 @@ final class Rig implements AutoCloseable {
         return coordinators;
     }
 
-    /** One that keeps its history apart. */
+    /** Creates a client that records into a separate history. */
     CoordinatorClient coordinators(History kept) {
         Map<String, URI> urls = new TreeMap<>();
         stack.coordinators().forEach(node -> urls.put(node.name(), node.url()));
         return new CoordinatorClient(urls, NO_TOKEN, kept);
     }
 
-    /** Of bank-b. */
+    /** Returns the proxy between bank-b and its database. */
     Relay wayToDatabase() {
         return wayToDatabase;
     }
@@ -193,7 +193,7 @@ final class Rig implements AutoCloseable {
         return found;
     }
 
-    /** An account that no transaction in doubt holds, as each row ends with none. */
+    /** Returns the next account. No in-doubt transaction locks it, because every scenario ends without one. */
     int nextAccount() {
         return accounts++ % ACCOUNTS + 1;
     }
@@ -203,7 +203,7 @@ final class Rig implements AutoCloseable {
         return await().atMost(LIMIT).until(cluster::leader, Optional::isPresent).orElseThrow();
     }
 
-    /** Whether the others have elected one of them. */
+    /** Whether the other nodes have elected a leader among themselves. */
     boolean isLedByAnotherThan(JavaProcess leader) {
         return new Cluster(followersOf(leader)).leader().isPresent();
     }
@@ -221,12 +221,12 @@ final class Rig implements AutoCloseable {
         };
     }
 
-    /** Sends a signal that Java cannot. */
+    /** Sends a signal that the Java process API does not support. */
     static void signal(String name, JavaProcess process) {
         Shell.run("kill", "-" + name, Long.toString(process.pid()));
     }
 
-    /** Starts another instance of bank-b, over the same database. */
+    /** Starts a second instance of bank-b on the same database. */
     JavaProcess secondBankB() {
         String name = "bank-b-2";
         StackPlan other = new StackPlan(
@@ -243,7 +243,10 @@ final class Rig implements AutoCloseable {
         return process;
     }
 
-    /** Nobody is caught, held or stopped any more, disks are whole, and everybody runs and is ready. */
+    /**
+     * Disarms all crash points, resumes and restarts all processes, repairs the disks, and waits until everything is
+     * ready.
+     */
     void heal() {
         ambushes.values().forEach(Ambush::lift);
         stack.processes().stream().filter(JavaProcess::isAlive).forEach(process -> signal("CONT", process));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Rows of the fault matrix that are no crash at a point, or not only. */
+/** Runs the fault-matrix scenarios that involve more than, or something other than, a crash at one point. */
 @Tag("long")
 class RowsIT {
 
@@ -57,7 +57,7 @@ class RowsIT {
                 "P5_TOLD_TO_COMMIT",
                 "P6_COMMITTED_AND_NOT_ACKNOWLEDGED"
             })
-    void theDatabaseDies(CrashPoint at) {
+    void transactionStaysAtomicWhenTheDatabaseCrashes(CrashPoint at) {
         databases.theDatabaseDies(at);
     }
 
@@ -69,110 +69,110 @@ class RowsIT {
                 "P5_TOLD_TO_COMMIT",
                 "P6_COMMITTED_AND_NOT_ACKNOWLEDGED"
             })
-    void theDatabaseLosesItsPower(CrashPoint at) {
+    void transactionStaysAtomicWhenTheDatabaseLosesPower(CrashPoint at) {
         assumeTrue(rig.hasDisks(), DiskNeeds::text);
         databases.theDatabaseLosesItsPower(at);
     }
 
     @Test
-    void deadPoolsComeBack() {
+    void poolsRecoverAfterADatabaseRestart() {
         databases.theDatabaseIsRestarted();
     }
 
     @Test
-    void withoutSlotsNewWorkIsRefusedAndOldWorkEnds() {
+    void withoutSlotsNewWorkIsRefusedAndPreparedWorkCommits() {
         databases.noSlotsAreLeft();
     }
 
     @ParameterizedTest(name = "committed by hand: {0}")
     @ValueSource(booleans = {true, false})
-    void whatWasEndedByHandIsDoneOrAHazard(boolean committed) {
+    void manuallyFinishedBranchIsReportedAsCommittedOrHazard(boolean committed) {
         databases.endedByHand(committed);
     }
 
     @Test
-    void whatWasCommittedByHandIsNeverSaidToBeAborted() {
+    void manuallyCommittedBranchIsNeverReportedAsAborted() {
         databases.committedByHandAndAborted();
     }
 
     @Test
-    void twoCommitsAtOnceAreAnsweredAlike() {
+    void concurrentCommitsGetTheSameResponse() {
         coordinators.askedTwiceAtOnce();
     }
 
     @Test
-    void commitAndAbortAtOnceAreOneDecision() {
+    void concurrentCommitAndAbortYieldOneDecision() {
         coordinators.committedAndAbortedAtOnce(10);
     }
 
     @Test
-    void aLeaderThatStoodStillTellsNothingOld() {
+    void pausedLeaderReturnsNoStaleRead() {
         coordinators.aLeaderThatStoodStillTellsNothingOld(2);
     }
 
     @Test
-    void everyNodeKnowsWhatAnyHasAcknowledged() {
+    void everyNodeReturnsADecisionThatAnyNodeAcknowledged() {
         coordinators.readsAreRecent(50);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"REQUEST", "REPLY"})
-    void theAnswerOfPrepareIsLost(Relay.Loss loss) {
+    void voteMatchesTheDatabaseWhenThePrepareConnectionBreaks(Relay.Loss loss) {
         databases.theAnswerOfPrepareIsLost(loss);
     }
 
     @ParameterizedTest(name = "after the abort: {0}")
     @ValueSource(booleans = {true, false})
-    void prepareComesLate(boolean afterTheAbort) {
+    void latePrepareLeavesNothingPrepared(boolean afterTheAbort) {
         databases.prepareComesLate(afterTheAbort);
     }
 
     @Test
-    void workThatHasFailedUnseenIsRefused() {
+    void branchWithASwallowedErrorVotesRefused() {
         databases.theWorkHasFailedUnseen();
     }
 
     @Test
-    void aConstraintThatFailsAtPrepareIsARefusal() {
+    void branchWithAFailingDeferredConstraintVotesRefused() {
         databases.aConstraintFailsAtPrepare();
     }
 
     @Test
-    void twoInstancesMayBeGivenTheSameBranch() {
+    void onlyOneOfTwoInstancesPreparesTheSameBranch() {
         participants.twoInstancesDoTheSameBranch();
     }
 
     @Test
-    void aParticipantThatIsGoneHoldsUpNobodyElse() {
+    void deadParticipantDoesNotBlockOtherTransactions() {
         participants.aParticipantIsGone();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
-    void whoBeginsAndNeverCommitsHarmsNobody() {
+    void floodOfAbandonedTransactionsDoesNotBlockOtherClients() {
         coordinators.begunAndNeverCommitted(100_000);
     }
 
     @Test
-    void aVoteThatDoesNotComeInTimeIsNone() {
+    void abortsWhenAVoteTimesOut() {
         participants.aParticipantIsTooSlow();
     }
 
     @Test
-    void aDatabaseWhoseDiskFailsComesBackWithWhatWasPrepared() {
+    void preparedWorkSurvivesADatabaseDiskFailure() {
         assumeTrue(rig.hasDisks(), DiskNeeds::text);
         disks.theDiskOfTheDatabaseFails();
     }
 
     @Test
-    void aDatabaseWhoseDiskIsFullEndsWhatWasPrepared() {
+    void preparedWorkFinishesAfterTheDatabaseDiskFillsUp() {
         assumeTrue(rig.hasDisks(), DiskNeeds::text);
         disks.theDiskOfTheDatabaseIsFull();
     }
 
     @Test
     @EnabledIfSystemProperty(named = "crash.ways", matches = ".+", disabledReason = "takes long")
-    void aFollowerMayDieAgainWhileItCatchesUp() {
+    void followerRecoversFromASecondCrashDuringCatchUp() {
         coordinators.aFollowerDiesWhileItCatchesUp();
     }
 }

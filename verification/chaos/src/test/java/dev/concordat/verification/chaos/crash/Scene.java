@@ -11,20 +11,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import tools.jackson.databind.JsonNode;
 
-/** What rows do again and again. */
+/** Common steps of the fault-matrix scenarios. */
 record Scene(Rig rig) {
 
-    /** Only for rows that could not be played; on a busy machine a process may take long to start. */
+    /** Expires only if a scenario cannot be run. It is long because a process may start slowly on a busy machine. */
     static final Duration LIMIT = Duration.ofMinutes(3);
 
     private static final int TRIES = 100;
 
-    /** A transaction from its first call to its end, by a client that begins at the first node. */
+    /** Runs a complete transaction, starting at the first node. */
     Client.Outcome carried() {
         return rig.client().carried(rig.client().newId(), node(0), rig.nextAccount());
     }
 
-    /** Asks one node after the other to commit until one says how it ended, as an election may come at any time. */
+    /**
+     * Sends the commit to one node after another until one returns the decision, because an election may happen at any
+     * time.
+     */
     Seen decided(String transaction, String body) {
         for (int i = 0; i < TRIES; i++) {
             Seen seen = rig.coordinators().commit("initiator", node(i), transaction, body);
@@ -36,18 +39,18 @@ record Scene(Rig rig) {
         throw new IllegalStateException("nobody says how it ended: " + transaction);
     }
 
-    /** The name of a coordinator; counts on from the first after the last. */
+    /** Returns the name of the coordinator with the given index, wrapping around after the last. */
     String node(int index) {
         List<String> nodes = rig.coordinators().nodes();
         return nodes.get(index % nodes.size());
     }
 
-    /** What the first node says of a transaction. */
+    /** Returns the first node's view of a transaction. */
     JsonNode view(String transaction) {
         return rig.coordinators().page(node(0), "/v1/transactions/" + transaction);
     }
 
-    /** What it says of the branches. */
+    /** Returns the branch states in the first node's view. */
     List<String> states(String transaction) {
         List<String> states = new ArrayList<>();
         view(transaction)

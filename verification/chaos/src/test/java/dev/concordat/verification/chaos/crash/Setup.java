@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What the processes of a {@link Rig} are to be.
+ * The configuration of a {@link Rig}.
  *
- * @param rules of the agent, beside those of the points
- * @param disks whether each coordinator gets a disk of its own, which needs root
+ * @param rules agent rules in addition to those of the crash points
+ * @param disks whether each coordinator gets its own disk, which requires root
  * @param lies whether these disks only pretend to flush
- * @param arguments further ones of each coordinator
+ * @param arguments additional arguments for each coordinator
  */
 record Setup(List<String> rules, boolean disks, boolean lies, List<String> arguments) {
 

@@ -2,14 +2,17 @@ package dev.concordat.verification.chaos.crash;
 
 import org.jspecify.annotations.Nullable;
 
-/** One rig for all rows that need no special one: it takes half a minute to start, and each row leaves it healed. */
+/**
+ * The rig shared by all scenarios that need no special setup. It takes half a minute to start, and each scenario leaves
+ * it healed.
+ */
 final class SharedRig {
 
     private static @Nullable Rig rig;
 
     private SharedRig() {}
 
-    /** With disks where they can be made. It ends with this JVM, however that ends. */
+    /** Returns the rig, with separate disks if they can be created. It stops when this JVM exits, for any reason. */
     static synchronized Rig get() {
         Rig running = rig;
         if (running == null) {

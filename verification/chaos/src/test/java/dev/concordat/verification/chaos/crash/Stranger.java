@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** Somebody who begins transactions, many at once, and never commits one (H1). */
+/** A client that begins many transactions concurrently and never commits them (H1). */
 final class Stranger {
 
     private static final int AT_ONCE = 64;
@@ -25,9 +25,9 @@ final class Stranger {
         this.nodes = nodes;
     }
 
-    /** How often it was answered what, 0 being no answer. */
+    /** Begins the transactions and returns the number of responses per status code, where 0 means no response. */
     Map<Integer, Integer> begin(int times, Duration timeout) {
-        // Closed in the other order: the callers end before their connections do.
+        // Resources close in reverse order, so the callers finish before their connections close.
         try (HttpClient http = HttpClient.newBuilder()
                         .connectTimeout(Duration.ofSeconds(2))
                         .build();

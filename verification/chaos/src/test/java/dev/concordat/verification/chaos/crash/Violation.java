@@ -2,7 +2,7 @@ package dev.concordat.verification.chaos.crash;
 
 import java.util.List;
 
-/** A promise was broken; other failures of a row only say that it could not be played. */
+/** Signals a broken guarantee. Any other failure of a scenario means only that it could not be run. */
 final class Violation extends AssertionError {
 
     private static final long serialVersionUID = 1L;
@@ -11,14 +11,14 @@ final class Violation extends AssertionError {
         super(message);
     }
 
-    /** Throws if something is wrong. */
+    /** Throws if the list contains a violation. */
     static void unlessEmpty(List<String> wrong) {
         if (!wrong.isEmpty()) {
             throw new Violation(String.join("; ", wrong));
         }
     }
 
-    /** Throws if that does not hold. */
+    /** Throws if the condition is false. */
     static void unless(boolean holds, String wrong) {
         if (!holds) {
             throw new Violation(wrong);

@@ -3,15 +3,15 @@ package dev.concordat.verification.chaos.crash;
 import dev.concordat.verification.chaos.crash.agent.Trapdoor.Deed;
 import java.util.Locale;
 
-/** How a process fails at a point. */
+/** The way in which a process fails at a crash point. */
 enum Way {
-    /** It ends as if killed with signal 9. */
+    /** The process exits as if killed with SIGKILL. */
     KILL(Deed.HALT),
-    /** The code throws there. */
+    /** The code throws an exception. */
     THROW(Deed.THROW),
-    /** It stands still for longer than it takes the others to elect a leader, and then goes on. */
+    /** The process pauses for longer than a leader election takes, and then resumes. */
     PAUSE(Deed.HOLD),
-    /** Its disk loses what was not flushed, and it dies. */
+    /** The process is killed, and its disk loses all unflushed data. */
     POWER_CUT(Deed.HOLD);
 
     private final Deed deed;
@@ -20,7 +20,7 @@ enum Way {
         this.deed = deed;
     }
 
-    /** As on a command line: {@code power-cut}. */
+    /** Parses a command-line name such as {@code power-cut}. */
     static Way named(String name) {
         return valueOf(name.toUpperCase(Locale.ROOT).replace('-', '_'));
     }
@@ -29,7 +29,10 @@ enum Way {
         return deed;
     }
 
-    /** Only where there is a disk of its own, and a state on which a thrown exception may leave a process. */
+    /**
+     * Whether this failure applies to the point. A power cut needs a separate disk, and an exception needs a state that
+     * a real exception could leave behind.
+     */
     boolean appliesTo(CrashPoint point) {
         return switch (this) {
             case KILL, PAUSE -> true;

@@ -1,7 +1,7 @@
 /**
- * The crash matrix: real processes die, stand still, lose their power or throw at named points of the code, and the
- * system must come out of it right. The points are rules for an agent that only these tests put into the processes, so
- * that nothing of them is in what is delivered.
+ * The crash matrix: real processes are killed, paused, lose power or throw at named points of the code, and the system
+ * must recover correctly. The points are rules for an agent that only these tests attach, so the shipped code contains
+ * none of them.
  */
 @NullMarked
 package dev.concordat.verification.chaos.crash;

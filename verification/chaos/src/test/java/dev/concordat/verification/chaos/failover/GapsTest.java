@@ -31,14 +31,14 @@ class GapsTest {
     }
 
     @Test
-    void anAnswerThatIsNoCommitEndsNoGap() {
+    void failedCommitDoesNotEndAGap() {
         Call refused = new Call(0, ID, 0, 200, false, "unknown");
 
         assertThat(Gaps.ofCluster(List.of(commit(0, 100), refused), 100, 600)).isEqualTo(500);
     }
 
     @Test
-    void ranksAreTheNearest() {
+    void percentilesUseTheNearestRank() {
         Distribution hundred = Distribution.of(java.util.stream.LongStream.rangeClosed(1, 100)
                 .map(i -> i * 1_000_000)
                 .boxed()

@@ -1,4 +1,4 @@
-/** Tests of how gaps between answers are measured. */
+/** Tests of how gaps between commits are measured. */
 @NullMarked
 package dev.concordat.verification.chaos.failover;
 

@@ -27,7 +27,7 @@ class FirewallTest {
     }
 
     @Test
-    void someLossIsAChanceOfEachPacket() {
+    void partialLossDropsEachPacketWithAProbability() {
         assertThat(Firewall.table(two, List.of(new PacketRule.Drop(one, two, 7))))
                 .contains("-m statistic --mode random --probability 0.07 -j DROP");
     }

@@ -1,4 +1,4 @@
-/** Tests of the hosts, as far as they need no root. */
+/** Those tests of the virtual hosts that do not require root. */
 @NullMarked
 package dev.concordat.verification.chaos.host;
 

@@ -16,36 +16,36 @@ class BankCheckTest {
             transfer(Transfer.Fate.UNKNOWN, "bank-b/1", "bank-b/2", 5));
 
     @Test
-    void whatTheAnswersSayIsRightWithTheUnknownOneAndWithoutIt() {
+    void acceptsEitherOutcomeOfAnUnknownTransfer() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(70, 130, 100))).isEmpty();
         assertThat(BankCheck.of(INITIAL, HISTORY, read(70, 125, 105))).isEmpty();
     }
 
     @Test
-    void moneyMadeOrLostIsFound() {
+    void detectsCreatedOrLostMoney() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(70, 130, 105)))
                 .anyMatch(sentence -> sentence.contains("305 cents, not 300"));
         assertThat(BankCheck.of(INITIAL, HISTORY, read(70, 125, 100))).isNotEmpty();
     }
 
     @Test
-    void anAcknowledgedTransferThatDidNotMoveIsFound() {
+    void detectsAcknowledgedTransferWithoutEffect() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(100, 100, 100)))
                 .anyMatch(sentence -> sentence.contains("bank-a/1 holds 100 cents, and by the answers 70 to 70"));
     }
 
     @Test
-    void aRefusedTransferThatMovedIsFound() {
+    void detectsRefusedTransferThatTookEffect() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(-430, 630, 100))).hasSize(2);
     }
 
     @Test
-    void aTransferThatMovedTwiceIsFound() {
+    void detectsTransferAppliedTwice() {
         assertThat(BankCheck.of(INITIAL, HISTORY, read(40, 160, 100))).hasSize(2);
     }
 
     @Test
-    void anAccountThatIsNotThereAnyMoreIsFound() {
+    void detectsMissingAccount() {
         Map<String, Long> read = new HashMap<>(read(70, 130, 100));
         read.remove("bank-b/2");
         assertThat(BankCheck.of(INITIAL, HISTORY, read)).isNotEmpty();

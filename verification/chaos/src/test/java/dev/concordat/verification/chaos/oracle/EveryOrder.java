@@ -3,12 +3,15 @@ package dev.concordat.verification.chaos.oracle;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tries every order of the calls there is, without any cleverness: the measure of {@link Linearization} in small. */
+/**
+ * A brute-force checker that tries every order of the calls. It is the reference for {@link Linearization} on small
+ * histories.
+ */
 final class EveryOrder {
 
     private EveryOrder() {}
 
-    /** Whether some order of the calls explains the answers. */
+    /** Whether some order of the calls explains the responses. */
     static boolean explains(List<Observation> calls) {
         return explains(
                 Register.ABSENT,

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 class HistoryCheckTest {
 
     @Test
-    void oneDecisionSeenManyTimesIsRight() {
+    void acceptsOneDecisionObservedRepeatedly() {
         assertThat(HistoryCheck.of(List.of(
                         seen(Operation.COMMIT, "n1", 0, 10, Seen.UNKNOWN),
                         seen(Operation.COMMIT, "n2", 11, 20, Seen.COMMITTED),
@@ -35,7 +35,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void undecidedBesideADecisionIsRight() {
+    void acceptsUndecidedReadConcurrentWithTheDecision() {
         assertThat(HistoryCheck.of(List.of(
                         seen(Operation.COMMIT, "n1", 0, 10, Seen.COMMITTED),
                         seen(Operation.GET, "n2", 9, 12, Seen.ABSENT))))
@@ -43,7 +43,7 @@ class HistoryCheckTest {
     }
 
     @Test
-    void aBegunTransactionThatIsNotKnownAnyMoreIsAViolation() {
+    void losingABegunTransactionIsAViolation() {
         assertThat(HistoryCheck.of(List.of(
                         seen(Operation.BEGIN, "n1", 0, 10, Seen.ACTIVE),
                         seen(Operation.COMMIT, "n2", 11, 12, Seen.ABSENT))))

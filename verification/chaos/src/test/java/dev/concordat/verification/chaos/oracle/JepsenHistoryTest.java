@@ -21,7 +21,7 @@ class JepsenHistoryTest {
             List.of(new Observation("01B", Operation.ABORT, "n3", 25, 35, Seen.REFUSED, "")));
 
     @Test
-    void everyLineIsAnOperationInTheFormOfJepsen() {
+    void formatsEachOperationAsAJepsenEdnLine() {
         assertThat(JepsenHistory.edn(JepsenHistory.events(JepsenHistory.calls(HISTORY))))
                 .containsExactly(
                         "{:index 0, :time 0, :type :invoke, :process 0, :f :commit, :value [\"01A\" nil], :node \"n1\"}",
@@ -35,7 +35,7 @@ class JepsenHistoryTest {
     }
 
     @Test
-    void theSameAsJson() {
+    void formatsEachOperationAsAJsonLine() {
         assertThat(JepsenHistory.json(JepsenHistory.events(JepsenHistory.calls(HISTORY))))
                 .hasSize(8)
                 .contains(
@@ -61,7 +61,7 @@ class JepsenHistoryTest {
     }
 
     @Test
-    void aProcessHasOneCallAtATimeAndEndsWithAnUnknownOne() {
+    void processHasOneCallAtATimeAndRetiresAfterAnUnknownOutcome() {
         SplittableRandom random = new SplittableRandom(7);
         List<List<Observation>> histories = new ArrayList<>();
         for (int i = 0; i < 20; i++) {

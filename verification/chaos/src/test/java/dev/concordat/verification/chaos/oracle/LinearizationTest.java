@@ -17,7 +17,7 @@ class LinearizationTest {
     private final long seed = Long.getLong("seed", System.nanoTime());
 
     @Test
-    void aCommitSeenByEveryoneAfterwardsIsRight() {
+    void acceptsCommitObservedByAllLaterCalls() {
         assertRight(
                 seen(Operation.BEGIN, 0, 1, Seen.ACTIVE),
                 seen(Operation.ENLIST, 2, 3, Seen.ACTIVE),
@@ -34,17 +34,17 @@ class LinearizationTest {
     }
 
     @Test
-    void nothingAbortsWhatWasNeverBegun() {
+    void rejectsSpontaneousAbortOfATransactionThatNeverBegan() {
         assertWrong(seen(Operation.GET, 0, 1, Seen.ABSENT), seen(Operation.GET, 2, 3, Seen.ABORTED));
     }
 
     @Test
-    void commitThenAbortAnsweredIsWrong() {
+    void rejectsSuccessfulCommitAndSuccessfulAbort() {
         assertWrong(seen(Operation.COMMIT, 0, 10, Seen.COMMITTED), seen(Operation.ABORT, 5, 20, Seen.ABORTED));
     }
 
     @Test
-    void aStatusThatGoesBackIsWrong() {
+    void rejectsStatusRegression() {
         assertWrong(
                 seen(Operation.COMMIT, 0, 20, Seen.COMMITTED),
                 seen(Operation.GET, 1, 2, Seen.COMMITTED),
@@ -57,7 +57,7 @@ class LinearizationTest {
     }
 
     @Test
-    void whatOneSawBeforeTheOtherSawTheDecisionMayBeUndecided() {
+    void acceptsUndecidedReadThatOverlapsADecidedRead() {
         assertRight(
                 seen(Operation.COMMIT, 0, 20, Seen.COMMITTED),
                 seen(Operation.GET, 3, 6, Seen.ABSENT),
@@ -65,12 +65,12 @@ class LinearizationTest {
     }
 
     @Test
-    void aBeginAfterTheDecisionIsWrong() {
+    void rejectsBeginAfterTheDecision() {
         assertWrong(seen(Operation.ABORT, 0, 1, Seen.ABORTED), seen(Operation.BEGIN, 2, 3, Seen.ACTIVE));
     }
 
     @Test
-    void aBranchAfterTheDecisionIsWrong() {
+    void rejectsEnlistmentAfterTheDecision() {
         assertWrong(
                 seen(Operation.BEGIN, 0, 1, Seen.ACTIVE),
                 seen(Operation.COMMIT, 2, 3, Seen.COMMITTED),
@@ -78,12 +78,12 @@ class LinearizationTest {
     }
 
     @Test
-    void whatWasBegunIsKnownFromThenOn() {
+    void rejectsLossOfABegunTransaction() {
         assertWrong(seen(Operation.BEGIN, 0, 1, Seen.ACTIVE), seen(Operation.COMMIT, 2, 3, Seen.ABSENT));
     }
 
     @Test
-    void aLostAnswerMayHaveHappenedAtAnyTimeSinceOrNever() {
+    void callWithLostResponseMayTakeEffectLaterOrNever() {
         Observation lost = seen(Operation.COMMIT, 0, 1, Seen.UNKNOWN);
         assertRight(lost);
         assertRight(lost, seen(Operation.GET, 2, 3, Seen.ABSENT), seen(Operation.GET, 4, 5, Seen.COMMITTED));
@@ -91,7 +91,7 @@ class LinearizationTest {
     }
 
     @Test
-    void aLostAnswerThatWasSeenToHaveHappenedCannotBeUndone() {
+    void observedEffectOfACallWithLostResponseCannotBeUndone() {
         assertWrong(
                 seen(Operation.COMMIT, 0, 1, Seen.UNKNOWN),
                 seen(Operation.GET, 2, 3, Seen.COMMITTED),
@@ -99,14 +99,14 @@ class LinearizationTest {
     }
 
     @Test
-    void aDecisionThatNobodyAskedForIsWrong() {
+    void rejectsCommitThatWasNeverRequested() {
         assertWrong(seen(Operation.BEGIN, 0, 1, Seen.ACTIVE), seen(Operation.GET, 2, 3, Seen.COMMITTED));
         assertWrong(seen(Operation.COMMIT, 0, 1, Seen.REFUSED), seen(Operation.GET, 2, 3, Seen.COMMITTED));
         assertWrong(seen(Operation.GET, 0, 1, Seen.COMMITTED), seen(Operation.COMMIT, 2, 3, Seen.COMMITTED));
     }
 
     @Test
-    void aHundredLostAnswersDoNotMakeTheSearchLong() {
+    void searchHandlesAHundredLostResponses() {
         List<Observation> calls = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
             calls.add(seen(Operation.COMMIT, i, i + 1, Seen.UNKNOWN));
@@ -119,7 +119,7 @@ class LinearizationTest {
     }
 
     @Test
-    void everyHistoryOfARightRegisterIsAccepted() {
+    void acceptsEveryHistoryOfACorrectRegister() {
         for (int i = 0; i < 3_000; i++) {
             SplittableRandom random = new SplittableRandom(seed + i);
             List<Observation> calls =
@@ -133,7 +133,7 @@ class LinearizationTest {
 
     @ParameterizedTest
     @EnumSource(names = "NONE", mode = EnumSource.Mode.EXCLUDE)
-    void everyWrongRegisterIsFound(SimulatedRegister.Fault fault) {
+    void detectsEveryFaultyRegister(SimulatedRegister.Fault fault) {
         int found = 0;
         for (int i = 0; i < 2_000; i++) {
             SplittableRandom random = new SplittableRandom(seed + i);
@@ -145,9 +145,11 @@ class LinearizationTest {
         assertThat(found).as("-Dseed=%d", seed).isGreaterThan(20);
     }
 
-    /** One answer replaced by another one: most such histories are wrong, and the search says so exactly of those. */
+    /**
+     * Replaces one response with another. Most such histories are invalid, and the search must reject exactly those.
+     */
     @Test
-    void theSearchFindsWhatTryingEveryOrderFinds() {
+    void searchAgreesWithBruteForce() {
         Map<Seen, Integer> wrong = new EnumMap<>(Seen.class);
         for (int i = 0; i < 3_000; i++) {
             SplittableRandom random = new SplittableRandom(seed + i);

@@ -10,34 +10,34 @@ class MeaningTest {
     private final JsonMapper json = new JsonMapper();
 
     @Test
-    void commitAnsweredCommittingIsADecision() {
+    void committingResponseToACommitIsADecision() {
         assertThat(of(Operation.COMMIT, 200, "", "{\"status\":\"committing\",\"decision\":\"commit\"}"))
                 .isEqualTo(Seen.COMMITTED);
     }
 
     @Test
-    void commitAnsweredAbortedIsADecision() {
+    void abortedResponseToACommitIsADecision() {
         assertThat(of(Operation.COMMIT, 409, "transaction-aborted", "{}")).isEqualTo(Seen.ABORTED);
     }
 
     @Test
-    void commitAnsweredWithoutADecisionIsNotInTheContract() {
+    void commitResponseWithoutADecisionIsUnexpected() {
         assertThat(of(Operation.COMMIT, 200, "", "{\"status\":\"active\"}")).isEqualTo(Seen.UNEXPECTED);
     }
 
     @Test
-    void abortOfACommittedOneIsADecision() {
+    void committedResponseToAnAbortIsADecision() {
         assertThat(of(Operation.ABORT, 409, "transaction-committed", "{}")).isEqualTo(Seen.COMMITTED);
     }
 
     @Test
-    void aBranchThatIsTakenInMeansThatNothingIsDecided() {
+    void acceptedEnlistmentMeansUndecided() {
         assertThat(of(Operation.ENLIST, 201, "", "{\"branch\":\"1\"}")).isEqualTo(Seen.ACTIVE);
         assertThat(of(Operation.ENLIST, 200, "", "{\"branch\":\"1\"}")).isEqualTo(Seen.ACTIVE);
     }
 
     @Test
-    void aBranchThatComesTooLateMeansThatSomethingIsDecided() {
+    void enlistmentRejectedAsTooLateMeansDecided() {
         assertThat(of(Operation.ENLIST, 409, "transaction-decided", "{}")).isEqualTo(Seen.DECIDED);
         assertThat(of(Operation.COMMIT, 409, "transaction-decided", "{}")).isEqualTo(Seen.UNEXPECTED);
     }
@@ -48,13 +48,13 @@ class MeaningTest {
     }
 
     @Test
-    void aRefusalThatIsNoProblemOfACoordinatorPromisesNothing() {
+    void rejectionWithoutCoordinatorProblemTypeMeansUnknown() {
         assertThat(of(Operation.COMMIT, 503, "", "{}")).isEqualTo(Seen.UNKNOWN);
         assertThat(of(Operation.COMMIT, 429, "", "{}")).isEqualTo(Seen.UNKNOWN);
     }
 
     @Test
-    void noAnswerPromisesNothing() {
+    void missingResponseMeansUnknown() {
         assertThat(of(Operation.COMMIT, 0, "", "{}")).isEqualTo(Seen.UNKNOWN);
     }
 

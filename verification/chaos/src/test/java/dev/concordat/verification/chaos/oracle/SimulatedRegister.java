@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * A transaction asked by several clients at once, each call taking effect at one moment between its beginning and its
- * end; some answers get lost. Right, or with a fault.
+ * Simulates concurrent calls for one transaction, either correctly or with an injected fault. Each call takes effect
+ * between its invocation and its completion, and some responses are lost.
  */
 final class SimulatedRegister {
 
-    /** What a wrong coordinator does now and then. */
+    /** The defect that a faulty coordinator shows occasionally. */
     enum Fault {
         NONE,
-        /** Answers a look by what was true before. */
+        /** Returns the previous state for a read. */
         STALE_LOOK,
         /** Lets a later abort overwrite a commit. */
         SECOND_DECISION,
-        /** Does not know any more what was begun. */
+        /** Loses a begun transaction. */
         LOST_BEGIN,
-        /** Opens again what is decided, for a branch that comes late. */
+        /** Reopens a decided transaction for a late branch. */
         REOPENED,
-        /** Lets a branch in after the decision. */
+        /** Enlists a branch after the decision. */
         LATE_BRANCH,
-        /** Says that nothing was decided, and has decided. */
+        /** Reports a rejection but executes the call. */
         REFUSED_BUT_DONE
     }
 
@@ -41,7 +41,7 @@ final class SimulatedRegister {
         this.fault = fault;
     }
 
-    /** What clients saw in a run of that many calls. */
+    /** Returns the clients' observations from a run with the given number of calls. */
     static List<Observation> run(int calls, RandomGenerator random, Fault fault) {
         SimulatedRegister register = new SimulatedRegister(random, fault);
         List<Planned> planned = new ArrayList<>();
@@ -90,7 +90,7 @@ final class SimulatedRegister {
         if (random.nextBoolean()) {
             answer(call.operation());
         }
-        // The client gives up before the call has its effect, or after.
+        // The client may give up before or after the call takes effect.
         note(call, call.invoked() + random.nextLong(30), Seen.UNKNOWN);
     }
 

@@ -10,7 +10,7 @@ class ToldBranchesTest {
     private final ToldBranches.Key key = new ToldBranches.Key("01J", "1");
 
     @Test
-    void aBranchThatVotedAndIsToldTwiceToCommitIsRight() {
+    void acceptsRepeatedCommitOfAPreparedBranch() {
         branches.voted(key);
         branches.told(key, ToldBranches.Verb.COMMIT);
         branches.told(key, ToldBranches.Verb.COMMIT);

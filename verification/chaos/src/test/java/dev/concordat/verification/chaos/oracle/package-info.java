@@ -1,4 +1,4 @@
-/** Tests of the judges: what they must accept, and what they must find. */
+/** Tests of the checkers: the histories that they must accept and the violations that they must detect. */
 @NullMarked
 package dev.concordat.verification.chaos.oracle;
 

@@ -23,7 +23,7 @@ class DrawTest {
     }
 
     @Test
-    void aLongCampaignHasEveryKind() {
+    void longScheduleContainsEveryRandomFaultKind() {
         Set<FaultKind> drawn = Draw.campaign(1, 120, ALL).rounds().stream()
                 .flatMap(round -> round.steps().stream())
                 .map(step -> step.fault().kind())
@@ -32,7 +32,7 @@ class DrawTest {
     }
 
     @Test
-    void onlyTheKindsThatWereAskedForAreDrawn() {
+    void generatesOnlyTheRequestedFaultKinds() {
         Set<FaultKind> some = FaultKind.parse("kill, one-way");
         assertThat(Draw.campaign(3, 10, some).rounds())
                 .flatExtracting(Round::steps)
@@ -40,14 +40,14 @@ class DrawTest {
     }
 
     @Test
-    void anUnknownKindIsRefusedWithTheKnownOnes() {
+    void rejectsUnknownFaultKindAndListsValidOnes() {
         assertThatThrownBy(() -> FaultKind.parse("kill,earthquake"))
                 .hasMessageContaining("earthquake")
                 .hasMessageContaining("power-cut");
     }
 
     @Test
-    void nobodyIsCutOffFromItself() {
+    void noHostIsPartitionedFromItself() {
         Draw.campaign(5, 240, ALL).rounds().stream()
                 .flatMap(round -> round.steps().stream())
                 .map(Step::fault)

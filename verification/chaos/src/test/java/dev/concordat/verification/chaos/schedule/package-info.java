@@ -1,4 +1,4 @@
-/** Tests of how faults are drawn. */
+/** Tests of the fault schedule generator. */
 @NullMarked
 package dev.concordat.verification.chaos.schedule;
 

@@ -11,48 +11,50 @@ import java.sql.Statement;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Called inside of a process wherever a thread comes by a named point. A file says at which point which deed is due, once;
- * moving it is both the claim and the news that the point was reached. Stands alone, as it is put into other programs; not final, as the agent extends it.
+ * The agent helper that is called inside a process whenever a thread reaches a crash point. A control file names one
+ * point and one action, which runs once. Renaming the file both claims the action and signals that the point was
+ * reached. The class has no dependencies, because it is loaded into other programs, and is not final, because the agent
+ * extends it.
  */
 public class Trapdoor {
 
-    /** The order: name of a point, name of a deed. */
+    /** The control file, which contains the name of a point and the name of an action. */
     public static final String ARMED = "armed";
 
-    /** What the order becomes when it is taken. */
+    /** The control file's name after a thread has claimed it. */
     public static final String REACHED = "reached";
 
-    /** Lets go whoever is held. */
+    /** The file that releases a held thread. */
     public static final String RELEASED = "released";
 
-    /** Where these files are, as a system property. */
+    /** The system property with the directory of these files. */
     public static final String DIRECTORY = "crash.directory";
 
-    /** As a process that was killed with signal 9 ends. */
+    /** The exit code of a process killed with SIGKILL. */
     private static final int KILLED = 137;
 
     private static final long LONGEST_HOLD_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final Path directory = Path.of(System.getProperty(DIRECTORY));
 
-    /** What is done to the process. */
+    /** The action to perform at the point. */
     public enum Deed {
-        /** It ends at once, without anything being unwound. */
+        /** The process halts immediately, without unwinding. */
         HALT,
-        /** The thread stays here until it is released; the others go on. */
+        /** The thread blocks until it is released, while other threads continue. */
         HOLD,
         /** The rule throws an exception. */
         THROW,
-        /** A statement on the connection that the thread carries fails, and the program does not care. */
+        /** A statement fails on the thread's connection, and the error is swallowed. */
         SPOIL
     }
 
     /**
-     * A thread came by.
+     * Performs the armed action if it applies to this point.
      *
-     * @param seen what it carries
-     * @param part words of the text of that, without which it is not meant
-     * @return whether to throw
+     * @param seen the value that the rule passes, such as a method argument
+     * @param part a text that the value's string form must contain
+     * @return whether the rule must throw
      */
     public boolean reached(String point, Object seen, String part) {
         Path armed = directory.resolve(ARMED);
@@ -88,7 +90,7 @@ public class Trapdoor {
             statement.execute("select 1 / 0");
             throw new IllegalStateException("a division by zero went well");
         } catch (SQLException swallowed) {
-            // As a careless program does.
+            // Simulates careless application code.
         }
     }
 
@@ -96,7 +98,7 @@ public class Trapdoor {
         long end = System.nanoTime() + LONGEST_HOLD_NANOS;
         while (!Files.exists(directory.resolve(RELEASED)) && System.nanoTime() < end) {
             try {
-                // The test is another process, and makes a file: there is nothing to wait on.
+                // Polls, because the test is another process and signals by creating a file.
                 Thread.sleep(2);
             } catch (InterruptedException e) {
                 throw new UncheckedIOException(new IOException("interrupted at a crash point", e));

@@ -1,4 +1,4 @@
-/** What the rules of the crash matrix call inside of the process. */
+/** The helper that the crash matrix's agent rules call inside the process under test. */
 @NullMarked
 package dev.concordat.verification.chaos.crash.agent;
 
