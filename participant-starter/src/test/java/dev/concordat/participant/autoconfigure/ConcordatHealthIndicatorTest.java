@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.autoconfigure.DataSourceRegistry.Member;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
 import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import java.util.List;
 import java.util.Map;

@@ -10,6 +10,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

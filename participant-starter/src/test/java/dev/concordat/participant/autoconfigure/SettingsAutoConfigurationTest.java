@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;

@@ -11,6 +11,8 @@ import dev.concordat.participant.internal.initiator.InitiatorSettings;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.initiator.UnsettledTransactionTemplate;
+import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagatingRestClientCustomizer;

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.delivery.Delivery;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.ArrayList;

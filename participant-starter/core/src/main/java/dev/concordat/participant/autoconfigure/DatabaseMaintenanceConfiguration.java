@@ -1,6 +1,9 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseMaintenance;
+import dev.concordat.participant.internal.jdbc.datasource.SlotCapacity;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;

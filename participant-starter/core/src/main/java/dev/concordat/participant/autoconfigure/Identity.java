@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.internal.TypedText;
 import java.util.Locale;

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.protocol.DatabaseRef;
 import dev.concordat.protocol.LeaseRequest;

@@ -1,5 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.PreparedMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

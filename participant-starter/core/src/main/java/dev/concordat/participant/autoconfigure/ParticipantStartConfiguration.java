@@ -1,9 +1,12 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.datasource.DatabaseStart;
+import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -27,6 +30,15 @@ class ParticipantStartConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static DatabaseStart concordatDatabaseStart(
             ObjectProvider<ConcordatProperties> properties, ObjectProvider<CoordinatorClient> coordinators) {
-        return new DatabaseStart(properties::getObject, coordinators::getObject);
+        return new DatabaseStart(() -> settings(properties.getObject()), coordinators::getObject);
+    }
+
+    private static DatabaseStart.Settings settings(ConcordatProperties properties) {
+        return new DatabaseStart.Settings(
+                properties.participant().initializesSchema() == DatabaseInitializationMode.ALWAYS,
+                properties.recovery().grace(),
+                properties.recovery().startWait(),
+                properties.recovery().interval(),
+                properties.phaseTwo().patience());
     }
 }

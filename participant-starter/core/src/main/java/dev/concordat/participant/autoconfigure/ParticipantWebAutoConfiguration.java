@@ -2,6 +2,8 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.HeldElsewhere;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.web.BranchContextFilter;
 import dev.concordat.participant.internal.web.CallbackServlet;
@@ -66,7 +68,8 @@ class ParticipantWebAutoConfiguration {
                     return present == null ? Set.of() : present.withdraw(branches);
                 },
                 identity.life(),
-                new HeldElsewhere(identity, properties.participant().prepare(), known, coordinators::getObject));
+                new HeldElsewhere(
+                        identity.participant(), properties.participant().prepare(), known, coordinators::getObject));
         return registration(filter, FILTER_ORDER);
     }
 

@@ -1,5 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
+import dev.concordat.participant.internal.jdbc.datasource.StrayDataSources;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;

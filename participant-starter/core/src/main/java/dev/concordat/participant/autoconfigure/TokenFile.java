@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.internal.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,0 +1,90 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+
+/** Inspects the DataSources behind a DataSource: the targets of wrappers and of routing DataSources. */
+public final class DataSourceChain {
+
+    private DataSourceChain() {}
+
+    /**
+     * Returns whether all its connections already enlist in global transactions or reject them, as far as that can be
+     * determined without opening one.
+     */
+    public static boolean enlists(@Nullable DataSource dataSource) {
+        if (dataSource instanceof EnlistingDataSource || dataSource instanceof RefusingDataSource) {
+            return true;
+        }
+        if (dataSource instanceof DelegatingDataSource wrapper) {
+            return enlists(wrapper.getTargetDataSource());
+        }
+        if (dataSource instanceof AbstractRoutingDataSource routing) {
+            Map<Object, DataSource> targets = targets(routing);
+            return !targets.isEmpty() && targets.values().stream().allMatch(DataSourceChain::enlists);
+        }
+        return dataSource != null && isWrapperFor(dataSource, EnlistingDataSource.class);
+    }
+
+    /**
+     * Returns the innermost DataSources by display name: the bean name, followed by the lookup key for the target of a
+     * routing DataSource.
+     */
+    static Map<String, DataSource> leaves(String name, DataSource dataSource) {
+        Map<String, DataSource> leaves = new LinkedHashMap<>();
+        collect(name, dataSource, leaves, Collections.newSetFromMap(new IdentityHashMap<>()));
+        return leaves;
+    }
+
+    private static void collect(
+            String name, @Nullable DataSource dataSource, Map<String, DataSource> leaves, Set<DataSource> seen) {
+        if (dataSource == null || !seen.add(dataSource)) {
+            return;
+        }
+        if (dataSource instanceof DelegatingDataSource wrapper) {
+            collect(name, wrapper.getTargetDataSource(), leaves, seen);
+        } else if (dataSource instanceof AbstractRoutingDataSource routing) {
+            targets(routing).forEach((key, target) -> collect(name + "[" + key + "]", target, leaves, seen));
+        } else {
+            leaves.put(name, dataSource);
+        }
+    }
+
+    private static Map<Object, DataSource> targets(AbstractRoutingDataSource routing) {
+        Map<Object, DataSource> targets = new LinkedHashMap<>(routing.getResolvedDataSources());
+        DataSource preset = routing.getResolvedDefaultDataSource();
+        if (preset != null) {
+            targets.putIfAbsent("default", preset);
+        }
+        return targets;
+    }
+
+    /** Returns the HikariCP pool that a leaf wraps, or else the leaf itself. */
+    static DataSource bottom(DataSource leaf) {
+        try {
+            return isWrapperFor(leaf, HikariDataSource.class) ? leaf.unwrap(HikariDataSource.class) : leaf;
+        } catch (SQLException | RuntimeException untrue) {
+            return leaf;
+        }
+    }
+
+    /** Some wrappers throw instead of returning false. */
+    static boolean isWrapperFor(DataSource dataSource, Class<?> type) {
+        try {
+            return dataSource.isWrapperFor(type);
+        } catch (SQLException | RuntimeException unknown) {
+            return false;
+        }
+    }
+}

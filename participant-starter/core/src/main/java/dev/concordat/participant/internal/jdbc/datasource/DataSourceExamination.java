@@ -1,0 +1,70 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.settings.InvalidSettingException;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+
+/**
+ * Checks all DataSources after the singletons have been created. Lazy and scoped DataSources are created at this point
+ * if possible, because prepared branches in their databases must be finished even if the application never uses them.
+ */
+public final class DataSourceExamination implements SmartInitializingSingleton {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DataSourceExamination.class);
+    private static final String NAMED = "concordat.participant.data-source";
+
+    private final ConfigurableListableBeanFactory beans;
+    private final Exclusions exclusions;
+    private final DataSourceRegistry arrivals;
+
+    public DataSourceExamination(
+            ConfigurableListableBeanFactory beans, Exclusions exclusions, DataSourceRegistry arrivals) {
+        this.beans = beans;
+        this.exclusions = exclusions;
+        this.arrivals = arrivals;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        String only = exclusions.only();
+        if (only != null && !(beans.containsBean(only) && beans.isTypeMatch(only, DataSource.class))) {
+            throw new InvalidSettingException(
+                    "There is no DataSource bean '" + only + "'.",
+                    "Correct " + NAMED + ", or remove it: by default, every DataSource that is not listed in"
+                            + " concordat.participant.excluded-data-sources participates.");
+        }
+        for (String unknown : exclusions.excluded()) {
+            if (!beans.containsBean(unknown)) {
+                LOG.warn(
+                        "A bean listed in concordat.participant.excluded-data-sources does not exist, bean={}",
+                        unknown);
+            }
+        }
+        for (String name : beans.getBeanNamesForType(DataSource.class, true, true)) {
+            if (!exclusions.letsOut(name) && !beans.isPrototype(name)) {
+                make(name);
+            }
+        }
+        arrivals.examine();
+    }
+
+    private void make(String name) {
+        if (beans.isSingleton(name)) {
+            beans.getBean(name);
+            return;
+        }
+        try {
+            beans.getBean(name);
+        } catch (BeansException | IllegalStateException e) {
+            arrivals.expect(EnlistingPostProcessor.publicName(name));
+            LOG.warn(
+                    "Could not create a DataSource at startup because its scope is not active."
+                            + " Prepared branches in its database are finished after its first use, bean={}",
+                    name);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.fence.FencePurge;
+import dev.concordat.participant.internal.recovery.BackgroundWork;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+
+/**
+ * Purges the fence tables and checks the slot capacity, on a thread of its own so that neither delays recovery. Databases
+ * that are reached after the start are picked up as they appear.
+ */
+public final class DatabaseMaintenance implements SmartLifecycle {
+
+    private static final Duration TICK = Duration.ofMillis(100);
+
+    /** Delays the first purge so that it does not compete with recovery and the first requests. */
+    private static final Duration FIRST_PURGE = Duration.ofSeconds(3);
+
+    private final DataSourceRegistry arrivals;
+    private final SlotCapacity capacity;
+    private final @Nullable Function<ParticipatingDatabase, FencePurge> purges;
+    private @Nullable BackgroundWork work;
+
+    private record Scheduled(FencePurge purge, long dueNanos) {
+
+        static Scheduled after(Duration pause, FencePurge purge) {
+            return new Scheduled(purge, System.nanoTime() + pause.toNanos());
+        }
+    }
+
+    /** {@code purges} is null if purging is switched off. */
+    public DatabaseMaintenance(
+            DataSourceRegistry arrivals,
+            SlotCapacity capacity,
+            @Nullable Function<ParticipatingDatabase, FencePurge> purges) {
+        this.arrivals = arrivals;
+        this.capacity = capacity;
+        this.purges = purges;
+    }
+
+    @Override
+    public synchronized void start() {
+        if (work == null) {
+            checkCapacity();
+            work = new BackgroundWork(1);
+            work.repeat("check max_prepared_transactions", Duration.ofSeconds(5), this::checkCapacity);
+            if (purges != null) {
+                Map<ParticipatingDatabase, Scheduled> schedule = new HashMap<>();
+                work.repeat("purge the fence tables", TICK, () -> purge(schedule, purges));
+            }
+        }
+    }
+
+    private synchronized void checkCapacity() {
+        capacity.check(arrivals.members());
+    }
+
+    private void purge(
+            Map<ParticipatingDatabase, Scheduled> schedule, Function<ParticipatingDatabase, FencePurge> create) {
+        List<ParticipatingDatabase> databases = arrivals.members().stream()
+                .map(DataSourceRegistry.Member::database)
+                .filter(database -> database.introduction()
+                        .filter(known -> !known.standby())
+                        .isPresent())
+                .toList();
+        schedule.keySet().retainAll(databases);
+        for (ParticipatingDatabase database : databases) {
+            Scheduled next = schedule.get(database);
+            if (next == null) {
+                FencePurge purge = create.apply(database);
+                schedule.put(database, Scheduled.after(Collections.min(List.of(FIRST_PURGE, purge.interval())), purge));
+            } else if (System.nanoTime() - next.dueNanos() >= 0) {
+                schedule.put(database, Scheduled.after(next.purge().step(), next.purge()));
+            }
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        if (work != null) {
+            work.close();
+            work = null;
+        }
+    }
+
+    @Override
+    public synchronized boolean isRunning() {
+        return work != null;
+    }
+}

@@ -1,0 +1,159 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.ArgumentMatchers.eq;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
+import dev.concordat.participant.internal.recovery.CoordinatorContact;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.springframework.dao.DataAccessResourceFailureException;
+
+/** Whether a branch may begin is known before it is known where. */
+class BranchAdmissionTest {
+
+    private static final DatabaseIdentity HERE = new DatabaseIdentity("server", 1);
+
+    private final CoordinatorContact contact = mock();
+    private final SlotGate slots = mock();
+    private final HeldTransactions held = mock();
+    private final Member orders = member();
+    private final BranchAdmission admission = new BranchAdmission(contact, slots, () -> List.of(orders));
+    private final BranchScope scope = new BranchScope(
+            TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
+            BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
+            Duration.ofMinutes(1),
+            System::nanoTime);
+
+    private Member member() {
+        PostgresBranchResource resource = mock();
+        when(resource.held()).thenReturn(held);
+        ParticipatingDatabase database = mock();
+        when(database.resource()).thenReturn(resource);
+        when(database.introduction())
+                .thenReturn(
+                        Optional.of(new ConnectionMetadata(HERE, "orders", "app", "app", false, "0", false, 1, false)));
+        return new Member(mock(), database, mock(DatabaseChecker.class));
+    }
+
+    @Test
+    void withoutASlotNoneBegins() {
+        when(slots.refusal(eq(List.of(HERE)), anyInt())).thenReturn("full");
+
+        assertThat(admission.refusal(scope)).isEqualTo("full");
+    }
+
+    @Test
+    void workThatJoinsWhatIsHeldOpenNeedsNoSlot() {
+        when(slots.refusal(any(), anyInt())).thenReturn("full");
+        when(held.holds(scope.transaction())).thenReturn(true);
+
+        assertThat(admission.refusal(scope)).isNull();
+    }
+
+    @Test
+    void whereNoCoordinatorIsNoneBeginsWhateverTheSlots() {
+        when(contact.refusal()).thenReturn("nobody is there");
+
+        assertThat(admission.refusal(scope)).isEqualTo("nobody is there");
+        verify(slots, never()).refusal(any(), anyInt());
+    }
+
+    @Test
+    void ofADatabaseThatWasNotReachedYetNobodyKnowsThatItIsFull() {
+        when(slots.refusal(any(), anyInt())).thenReturn("full");
+        when(orders.database().introduction()).thenReturn(Optional.empty());
+
+        assertThat(admission.refusal(scope)).isNull();
+        when(contact.isOpen()).thenReturn(true);
+        assertThat(admission.admits(orders)).isTrue();
+    }
+
+    @Test
+    void aDatabaseAdmitsBranchesThatHaveASlotAndACoordinator() {
+        when(contact.isOpen()).thenReturn(true);
+        assertThat(admission.admits(orders)).isFalse();
+        when(slots.admits(HERE)).thenReturn(true);
+        assertThat(admission.admits(orders)).isTrue();
+        when(contact.isOpen()).thenReturn(false);
+        assertThat(admission.admits(orders)).isFalse();
+    }
+
+    private static DatabaseChecker.Vitals vitals() {
+        return new DatabaseChecker.Vitals(10, List.of("a", "b"), true, true, 0);
+    }
+
+    @Test
+    void whatIsFoundPreparedTellsWhetherSomethingOfOursWaits() {
+        when(orders.database().introduction()).thenReturn(Optional.empty());
+        when(orders.doctor().examine()).thenReturn(vitals());
+
+        assertThat(admission.examined(orders)).isEqualTo(vitals());
+        verify(orders.database()).saw(List.of("a", "b"));
+
+        when(orders.doctor().examine()).thenThrow(new DataAccessResourceFailureException("away"));
+        assertThatThrownBy(() -> admission.examined(orders)).hasMessage("away");
+        verify(orders.database()).saw(null);
+    }
+
+    @Test
+    void whoeverGivesOutSlotsLearnsFromEachLook() {
+        when(orders.doctor().examine()).thenReturn(vitals());
+        BranchAdmission learning = new BranchAdmission(
+                contact, new SlotGate(new SlotGate.Bounds(8, Duration.ZERO, Duration.ZERO)), () -> List.of(orders));
+        when(contact.isOpen()).thenReturn(true);
+        assertThat(learning.admits(orders)).isTrue();
+
+        assertThat(learning.examined(orders)).isEqualTo(vitals());
+
+        assertThat(learning.admits(orders)).as("8 are reserved, and 2 taken").isFalse();
+    }
+
+    @Test
+    void slotsAreLookedForWhereSomebodyWaits() throws InterruptedException {
+        admission.lookForSlots();
+
+        verify(slots).awaitShortage();
+        verify(slots).glance(eq(HERE), any());
+    }
+
+    @Test
+    void aDatabaseThatIsAwayIsNoReasonToStopLooking() {
+        doThrow(new DataAccessResourceFailureException("away")).when(slots).glance(any(), any());
+
+        admission.lookForSlots();
+
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    }
+
+    @Test
+    void whoIsStoppedWhileNobodyWaitsLooksNowhere() throws InterruptedException {
+        doThrow(new InterruptedException()).when(slots).awaitShortage();
+
+        admission.lookForSlots();
+
+        assertThat(Thread.interrupted()).isTrue();
+        verify(slots, never()).glance(any(), any());
+    }
+}

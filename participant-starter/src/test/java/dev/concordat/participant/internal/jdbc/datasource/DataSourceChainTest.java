@@ -1,0 +1,104 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.jdbc.embedded.RefusingDataSource;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
+
+/** What stands below a DataSource, as far as it can be seen without a connection. */
+class DataSourceChainTest {
+
+    private final DataSource plain = new DriverManagerDataSource();
+    private final DataSource other = new DriverManagerDataSource();
+    private final DataSource ours = new RefusingDataSource(plain, "ours");
+
+    private static DataSource routing(Map<Object, DataSource> targets, @Nullable DataSource preset) {
+        AbstractRoutingDataSource routing = new AbstractRoutingDataSource() {
+            @Override
+            protected Object determineCurrentLookupKey() {
+                return "nobody asks";
+            }
+        };
+        routing.setTargetDataSources(new LinkedHashMap<>(targets));
+        if (preset != null) {
+            routing.setDefaultTargetDataSource(preset);
+        }
+        routing.afterPropertiesSet();
+        return routing;
+    }
+
+    @Test
+    void whatWrapsOneOfOursEnlists() {
+        assertThat(DataSourceChain.enlists(new DelegatingDataSource(ours))).isTrue();
+        assertThat(DataSourceChain.enlists(new DelegatingDataSource(plain))).isFalse();
+        assertThat(DataSourceChain.enlists(new DelegatingDataSource())).isFalse();
+    }
+
+    @Test
+    void soDoesWhatSaysThatItWrapsOne() throws SQLException {
+        DataSource telling = mock();
+        when(telling.isWrapperFor(EnlistingDataSource.class)).thenReturn(true);
+
+        assertThat(DataSourceChain.enlists(telling)).isTrue();
+    }
+
+    @Test
+    void whatChoosesAmongSeveralEnlistsWhereAllOfThemDo() {
+        assertThat(DataSourceChain.enlists(routing(Map.of("a", ours), ours))).isTrue();
+        assertThat(DataSourceChain.enlists(routing(Map.of("a", ours), plain))).isFalse();
+        assertThat(DataSourceChain.enlists(routing(Map.of(), null))).isFalse();
+    }
+
+    @Test
+    void theBottomIsNamedByTheBeanAndTheKeyOfTheTarget() {
+        DataSource routing = routing(Map.of("a", new DelegatingDataSource(plain)), other);
+
+        assertThat(DataSourceChain.leaves("tenants", new DelegatingDataSource(routing)))
+                .containsExactly(Map.entry("tenants[a]", plain), Map.entry("tenants[default]", other));
+    }
+
+    @Test
+    void whatIsReachedTwiceIsNamedOnce() {
+        assertThat(DataSourceChain.leaves("tenants", routing(Map.of("a", plain), plain)))
+                .containsExactly(Map.entry("tenants[a]", plain));
+    }
+
+    @Test
+    void aPoolIsFoundInWhatSaysThatItWrapsIt() {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            assertThat(DataSourceChain.bottom(new DelegatingDataSource(pool))).isSameAs(pool);
+            assertThat(DataSourceChain.bottom(plain)).isSameAs(plain);
+        }
+    }
+
+    @Test
+    void whatThrowsInsteadOfSayingNoWrapsNothing() {
+        DataSource rude = new DelegatingDataSource(plain) {
+            @Override
+            public boolean isWrapperFor(Class<?> type) throws SQLException {
+                throw new SQLException("not supported");
+            }
+        };
+        DataSource untrue = new DelegatingDataSource(plain) {
+            @Override
+            public boolean isWrapperFor(Class<?> type) {
+                return true;
+            }
+        };
+
+        assertThat(DataSourceChain.isWrapperFor(rude, HikariDataSource.class)).isFalse();
+        assertThat(DataSourceChain.bottom(untrue)).isSameAs(untrue);
+    }
+}

@@ -1,0 +1,181 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a start does to a database before the application does anything, and when its migrations have run. */
+class DatabaseStartTest {
+
+    private static final String PRESENT = "to_regclass";
+    private static final String MAKE = "create table";
+    private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
+    private static final Gid PREPARED =
+            new Gid(OWNER, new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1")), Duration.ZERO);
+
+    private final ScriptedDatabase server = new ScriptedDatabase("app").says(PRESENT, "f");
+    private final PostgresBranchResource resource = mock();
+    private final ParticipatingDatabase database = mock();
+    private DatabaseStart start = start(true);
+
+    DatabaseStartTest() {
+        when(database.phaseTwo()).thenReturn(server);
+        when(database.resource()).thenReturn(resource);
+        when(resource.inDoubt()).thenReturn(List.of());
+    }
+
+    private static DatabaseStart start(boolean createsFence) {
+        DatabaseStart.Settings settings = new DatabaseStart.Settings(
+                createsFence,
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(30),
+                Duration.ofMillis(20),
+                Duration.ofSeconds(4));
+        return new DatabaseStart(() -> settings, () -> mock());
+    }
+
+    @AfterEach
+    void end() {
+        start.destroy();
+    }
+
+    private long made() {
+        return sent(MAKE);
+    }
+
+    @Test
+    void theFenceIsMadeWhereItIsMissing() {
+        start.completeSchema(database);
+
+        assertThat(made()).isOne();
+    }
+
+    @Test
+    void whoMakesItInMigrationsOfTheirOwnIsLeftAlone() {
+        start = start(false);
+
+        start.completeSchema(database);
+
+        assertThat(server.sent()).singleElement().asString().contains("pg_publication");
+    }
+
+    @Test
+    void whoMayNotMakeItIsToldHowAndDoesNotStart() {
+        server.fails(MAKE, "42501");
+
+        assertThatThrownBy(() -> start.completeSchema(database))
+                .isInstanceOf(UnfitDatabaseException.class)
+                .hasMessageContaining("cannot create it");
+    }
+
+    @Test
+    void whereItCannotBeMadeYetThatIsTriedAgainUntilItIs() {
+        server.fails(PRESENT, "08006").once();
+
+        start.completeSchema(database);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> made() == 1);
+    }
+
+    @Test
+    void whatIsPreparedIsLookedAfterUntilTheApplicationRuns() {
+        start.begin(database, OWNER, () -> {});
+        assertThat(start.isRunning()).isFalse();
+        await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1);
+
+        start.start();
+
+        assertThat(start.isRunning()).isTrue();
+        isOver("pg_prepared_xacts");
+    }
+
+    private void isOver(String asked) {
+        // What was under way may still come.
+        long last = sent(asked) + 1;
+        await().during(Duration.ofMillis(300)).atMost(Duration.ofSeconds(30)).until(() -> sent(asked) <= last);
+    }
+
+    @Test
+    void aStartThatFailsLeavesNothingRunning() {
+        server.fails(PRESENT, "08006");
+        start.completeSchema(database);
+        start.begin(database, OWNER, () -> {});
+        await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1 && sent(PRESENT) > 1);
+
+        start.destroy();
+
+        isOver("pg_prepared_xacts");
+        isOver(PRESENT);
+    }
+
+    @Test
+    void oneThatIsFirstSeenWhenTheApplicationRunsIsLeftToThat() {
+        start.start();
+
+        start.begin(database, OWNER, () -> {});
+
+        assertThat(looks()).isZero();
+    }
+
+    @Test
+    void aStartThatIsEndedWhileABranchHoldsItsLocksGivesUpWhatWaitsForThem() {
+        AtomicInteger givenUp = new AtomicInteger();
+        start.begin(database, OWNER, givenUp::incrementAndGet);
+        await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1);
+        start.exit();
+        assertThat(givenUp).as("nothing was held").hasValue(0);
+        isOver("pg_prepared_xacts");
+
+        start = start(true);
+        server.answers("pg_prepared_xacts", "gid,prepared,tables", new Object[] {
+            PREPARED.format(), 0L, new String[] {"account"}
+        });
+        server.sent().clear();
+        start.begin(database, OWNER, givenUp::incrementAndGet);
+        await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1);
+        start.exit();
+        start.exit();
+
+        assertThat(givenUp).hasValue(1);
+    }
+
+    @Test
+    void whatTheRunningApplicationDoesIsNotGivenUp() {
+        AtomicInteger givenUp = new AtomicInteger();
+        server.answers("pg_prepared_xacts", "gid,prepared,tables", new Object[] {
+            PREPARED.format(), 0L, new String[] {"account"}
+        });
+        start.begin(database, OWNER, givenUp::incrementAndGet);
+        await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1);
+        start.start();
+
+        start.exit();
+
+        assertThat(givenUp).hasValue(0);
+    }
+
+    private long looks() {
+        return sent("pg_prepared_xacts");
+    }
+
+    private long sent(String piece) {
+        return server.sent().stream().filter(sql -> sql.contains(piece)).count();
+    }
+}

@@ -1,0 +1,52 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** An ordered stop asks every database, and so does what goes on after it. */
+class DrainingTest {
+
+    private static final Duration LONGEST = Duration.ofSeconds(5);
+
+    private final HeldTransactions orders = mock();
+    private final HeldTransactions stock = mock();
+    private final DataSourceRegistry arrivals = mock();
+    private final Draining draining = new Draining(arrivals, LONGEST, () -> {});
+
+    DrainingTest() {
+        List<DataSourceRegistry.Member> both = List.of(holding(orders), holding(stock));
+        when(arrivals.members()).thenReturn(both);
+    }
+
+    private static DataSourceRegistry.Member holding(HeldTransactions held) {
+        PostgresBranchResource resource = mock();
+        when(resource.held()).thenReturn(held);
+        ParticipatingDatabase database = mock();
+        when(database.resource()).thenReturn(resource);
+        return new DataSourceRegistry.Member(mock(), database, mock());
+    }
+
+    @Test
+    void whatIsHeldOpenInEachHasItsTimeToEnd() {
+        draining.stop();
+
+        verify(orders).drain(LONGEST);
+        verify(stock).drain(LONGEST);
+    }
+
+    @Test
+    void afterwardsEachTakesNewWorkAgain() {
+        draining.start();
+
+        verify(orders).resume();
+        verify(stock).resume();
+    }
+}

@@ -1,0 +1,46 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.recovery.ParticipantMetric;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Of several databases the one with the fewest slots left is shown. */
+class PreparedMetersTest {
+
+    private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
+
+    private static DatabaseChecker saw(DatabaseChecker.@Nullable Vitals vitals) {
+        DatabaseChecker doctor = mock();
+        when(doctor.last()).thenReturn(vitals);
+        return doctor;
+    }
+
+    private double shown(ParticipantMetric metric) {
+        return registry.get(metric.getName()).gauge().value();
+    }
+
+    @Test
+    void theTightestDatabaseIsShown() {
+        DatabaseChecker.Vitals wide = new DatabaseChecker.Vitals(3, List.of(), true, true, 50);
+        DatabaseChecker.Vitals tight = new DatabaseChecker.Vitals(4, List.of("a", "b"), true, true, 7);
+        new PreparedMeters(() -> List.of(saw(wide), saw(null), saw(tight))).bindTo(registry);
+
+        assertThat(shown(ParticipantMetric.SLOTS_USED)).isEqualTo(2);
+        assertThat(shown(ParticipantMetric.SLOTS_MAX)).isEqualTo(4);
+        assertThat(shown(ParticipantMetric.OLDEST_PREPARED)).isEqualTo(7);
+    }
+
+    @Test
+    void beforeADatabaseWasLookedAtThereIsNoNumber() {
+        new PreparedMeters(() -> List.of(saw(null))).bindTo(registry);
+
+        assertThat(shown(ParticipantMetric.SLOTS_USED)).isNaN();
+    }
+}

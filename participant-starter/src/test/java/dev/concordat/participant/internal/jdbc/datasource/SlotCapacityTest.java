@@ -1,0 +1,57 @@
+package dev.concordat.participant.internal.jdbc.datasource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
+import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+@ExtendWith(OutputCaptureExtension.class)
+class SlotCapacityTest {
+
+    private final SlotCapacity capacity = new SlotCapacity(2);
+
+    private static DataSourceRegistry.Member pool(String name, int size, int slots, long serverStart) {
+        ConnectionMetadata introduction = mock();
+        when(introduction.database()).thenReturn(new DatabaseIdentity("server", name.hashCode(), serverStart));
+        DataSourceRegistry.Member member = mock(RETURNS_DEEP_STUBS);
+        when(member.source()).thenReturn(name);
+        when(member.connections().applicationSize()).thenReturn(size);
+        when(member.doctor().last()).thenReturn(new DatabaseChecker.Vitals(slots, List.of(), true, true, 0));
+        when(member.database().introduction()).thenReturn(Optional.of(introduction));
+        return member;
+    }
+
+    @Test
+    void addsUpThePoolsOfOneServerAndWarnsOnce(CapturedOutput output) {
+        List<DataSourceRegistry.Member> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
+
+        capacity.check(pools);
+        capacity.check(pools);
+
+        assertThat(output.getOut()).containsOnlyOnce("dataSources=a, b, max_prepared_transactions=15, connections=20");
+    }
+
+    @Test
+    void countsACloneAsAServerOfItsOwn(CapturedOutput output) {
+        capacity.check(List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 2)));
+
+        assertThat(output.getOut()).doesNotContain("max_prepared_transactions");
+    }
+
+    @Test
+    void warnsWhenTheReserveTakesEverySlot(CapturedOutput output) {
+        capacity.check(List.of(pool("a", 2, 2, 1)));
+
+        assertThat(output.getOut()).contains("max_prepared_transactions=2, connections=2, neededByThisInstance=4");
+    }
+}
