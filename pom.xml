@@ -22,6 +22,7 @@
     <module>db-migrations</module>
     <module>docs/spec</module>
     <module>participant-starter/core</module>
+    <module>participant-starter/test</module>
     <module>participant-starter</module>
     <module>participant-starter/bom</module>
     <module>coordinator</module>
@@ -117,6 +118,11 @@
       <dependency>
         <groupId>dev.concordat</groupId>
         <artifactId>concordat-participant-core</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
+        <artifactId>concordat-test</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -25,6 +25,11 @@
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
+        <artifactId>concordat-test</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
         <artifactId>concordat-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>
