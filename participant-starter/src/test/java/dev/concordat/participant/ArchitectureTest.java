@@ -22,17 +22,17 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 
-/** The rooms of architecture.md, and who may know whom. */
+/** Checks the package dependencies that architecture.md describes. */
 @AnalyzeClasses(packages = "dev.concordat.participant", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
     private static final String BASE = "dev.concordat.participant";
 
-    /** Of each room the rooms that it may know; the base package is "". Whoever adds a package says here where it stands. */
+    /** The packages that each package may depend on; the base package is "". Every new package needs an entry. */
     private static final Map<String, Set<String>> KNOWS = Map.ofEntries(
             entry("request", Set.of()),
             entry("branch", Set.of()),
-            // One room with two doors: what a thread is bound to, and how an application asks for it.
+            // These two form one unit: the thread's transaction context, and the public API that exposes it.
             entry("context", Set.of("branch", "")),
             entry("", Set.of("branch", "context")),
             entry("client", Set.of("request")),
@@ -57,7 +57,7 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule everyRoomKnowsOnlyItsNeighbours = classes()
+    static final ArchRule packagesDependOnlyOnAllowedPackages = classes()
             .that()
             .resideOutsideOfPackage(BASE + ".autoconfigure..")
             .should(new ArchCondition<JavaClass>("know only the rooms that theirs may know") {
@@ -79,14 +79,14 @@ class ArchitectureTest {
             .because("a package that stands nowhere is seen by no rule");
 
     @ArchTest
-    static void everyRoomOfTheListExists(JavaClasses all) {
+    static void everyListedPackageExists(JavaClasses all) {
         Set<String> rooms = all.stream().map(ArchitectureTest::room).collect(Collectors.toSet());
         assertThat(rooms).containsAll(KNOWS.keySet());
     }
 
-    /** Public means promised, or that another room needs it: what is neither stays at home. */
+    /** A type is public only if it is API or another package needs it. */
     @ArchTest
-    static void twoOfFiveTypesAtLeastAreNotPublic(JavaClasses all) {
+    static void atLeastFortyPercentOfTypesAreNotPublic(JavaClasses all) {
         List<JavaClass> types = all.stream()
                 .filter(JavaClass::isTopLevelClass)
                 .filter(type -> !type.getSimpleName().equals("package-info"))
@@ -136,7 +136,7 @@ class ArchitectureTest {
             .because("the simulation of the coordinators carries out the same plan without HTTP");
 
     @ArchTest
-    static final ArchRule pureRoomsReadNoClockAndDrawNoLots = noClasses()
+    static final ArchRule purePackagesUseNoClockOrRandomness = noClasses()
             .that()
             .resideInAnyPackage(BASE + ".branch..", BASE + ".request..")
             .should()
@@ -154,7 +154,7 @@ class ArchitectureTest {
             .because("the same input must give the same output");
 
     @ArchTest
-    static final ArchRule nobodyKnowsTheComposition = noClasses()
+    static final ArchRule noPackageDependsOnAutoConfiguration = noClasses()
             .that()
             .resideOutsideOfPackage(BASE + ".autoconfigure..")
             .should()
@@ -167,7 +167,7 @@ class ArchitectureTest {
             slices().matching(BASE + ".(*)..").should().beFreeOfCycles().because("a cycle is one room with two doors");
 
     @ArchTest
-    static final ArchRule thePublicFaceKnowsOnlyBranchAndContext = noClasses()
+    static final ArchRule publicApiDependsOnlyOnBranchAndContext = noClasses()
             .that()
             .resideInAPackage(BASE)
             .should()
@@ -183,7 +183,7 @@ class ArchitectureTest {
             .because("what is promised must not depend on how it is done");
 
     @ArchTest
-    static final ArchRule onlyResourcesJournalAndDoctorSpeakSql = noClasses()
+    static final ArchRule onlyDatabasePackagesUseJdbc = noClasses()
             .that()
             .resideOutsideOfPackages(
                     BASE + ".resource.postgresql..",
@@ -197,7 +197,7 @@ class ArchitectureTest {
             .because("another database is another resource package");
 
     @ArchTest
-    static final ArchRule onlyTheClientCallsOut = noClasses()
+    static final ArchRule onlyTheClientPackageUsesTheHttpClient = noClasses()
             .that()
             .resideOutsideOfPackage(BASE + ".client..")
             .and()
@@ -220,7 +220,7 @@ class ArchitectureTest {
             .because("a service without a web server can begin global transactions too");
 
     @ArchTest
-    static final ArchRule flywayStaysInComposition = noClasses()
+    static final ArchRule flywayStaysInAutoConfiguration = noClasses()
             .that()
             .resideOutsideOfPackage(BASE + ".autoconfigure..")
             .should()

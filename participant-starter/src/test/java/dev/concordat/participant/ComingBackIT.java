@@ -37,15 +37,15 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.core.io.ClassPathResource;
 
 /**
- * A service was killed while its branch was prepared, and its next start changes the schema: the change waits for the
- * locks of the branch, which nobody but this service may be there to end. A lock timeout lets a start fail that would never
- * end.
+ * Tests the restart of a service that was killed with a prepared branch and that changes its schema at startup. The
+ * change waits for the branch's locks, and this service may be the only one that can finish the branch. A lock timeout
+ * fails a startup that would otherwise hang.
  */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("long")
 class ComingBackIT {
 
-    /** How long no coordinator answers; the build has less patience than operators must have. */
+    /** How long the coordinators do not respond; kept shorter than a real outage to keep the build fast. */
     private static final Duration AWAY = Duration.ofMillis(Long.getLong("away.millis", 2_000));
 
     private static final Pattern INQUIRY = Pattern.compile("\"transaction\":\"(\\w+)\",\"branch\":\"([\\w.]+)\"");
@@ -65,7 +65,7 @@ class ComingBackIT {
     private final AtomicLong asked = new AtomicLong();
     private final Database database = PostgresServer.shared().createDatabase();
 
-    /** The ways to change a schema at the start. */
+    /** The ways to change a schema at startup. */
     enum Change {
         SCRIPT(
                 INDEX,
@@ -97,7 +97,7 @@ class ComingBackIT {
         coordinator.close();
     }
 
-    /** Left by the former life of the service. */
+    /** Leaves a prepared branch, as the service's previous process would have. */
     private void leavePreparedBranch() throws Exception {
         execute(new ClassPathResource("db/participant/V1__concordat_fence.sql")
                 .getContentAsString(java.nio.charset.StandardCharsets.UTF_8));
@@ -116,7 +116,7 @@ class ComingBackIT {
         }
     }
 
-    /** From the first question on nobody answers for a while. */
+    /** Responds to inquiries only once {@code away} has passed since the first one. */
     private StubCoordinator.Answer answer(StubCoordinator.Request request, Duration away, String outcome) {
         if (request.path().endsWith("/outcomes")) {
             asked.compareAndSet(0, System.nanoTime());
@@ -154,7 +154,7 @@ class ComingBackIT {
 
     @ParameterizedTest
     @MethodSource("changesAndDecisions")
-    void theBranchIsEndedByItsDecisionWhileTheSchemaChangeWaits(Change change, String decision, CapturedOutput output)
+    void decisionFinishesTheBranchWhileTheSchemaChangeWaits(Change change, String decision, CapturedOutput output)
             throws Exception {
         leavePreparedBranch();
         coordinator.behave(request -> answer(request, AWAY, decision));
@@ -173,7 +173,7 @@ class ComingBackIT {
     }
 
     @Test
-    void aDecisionThatIsThereEndsTheBranchBeforeTheSchemaChangeBegins(CapturedOutput output) throws Exception {
+    void existingDecisionFinishesTheBranchBeforeTheSchemaChange(CapturedOutput output) throws Exception {
         leavePreparedBranch();
         coordinator.behave(request -> answer(request, Duration.ZERO, "commit"));
 
@@ -183,9 +183,12 @@ class ComingBackIT {
         assertThat(output).doesNotContain("Startup continues");
     }
 
-    /** By a process of its own: nobody closes a context that a schema script keeps waiting, and a JVM has one end. */
+    /**
+     * Uses a separate process, because a context that is blocked in a schema script cannot be closed, and a JVM shuts
+     * down only once.
+     */
     @Test
-    void aStartThatIsEndedByASignalWhileItIsBlockedSaysWhichBranchHeldIt() throws Exception {
+    void blockedStartupLogsTheBlockingBranchOnASignal() throws Exception {
         leavePreparedBranch();
         coordinator.behave(request -> answer(request, Duration.ZERO, "pending"));
         Path log = Files.createTempFile("coming-back", ".log");
@@ -237,7 +240,7 @@ class ComingBackIT {
         }
     }
 
-    /** The service as a process. */
+    /** Runs the service as a separate process. */
     static final class Blocked {
 
         private Blocked() {}
@@ -248,8 +251,7 @@ class ComingBackIT {
     }
 
     @Test
-    void withoutADecisionNothingIsDecidedAndAStartThatFailsSaysWhichBranchHeldIt(CapturedOutput output)
-            throws Exception {
+    void undecidedBranchStaysPreparedAndTheFailedStartupNamesIt(CapturedOutput output) throws Exception {
         leavePreparedBranch();
         coordinator.behave(request -> answer(request, Duration.ZERO, "pending"));
 

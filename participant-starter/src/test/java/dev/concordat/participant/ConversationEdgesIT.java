@@ -63,7 +63,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.server.ResponseStatusException;
 
-/** What goes wrong at the edges of a local transaction that is held open. */
+/** Tests edge cases of a local transaction that a conversation holds open. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationEdgesIT {
 
@@ -75,19 +75,19 @@ class ConversationEdgesIT {
     private int transactions;
     private String transaction = "";
 
-    /** The application, and what it does at its edges. */
+    /** The test application, with the beans for these edge cases. */
     @Configuration
     @Import({NotesApplication.class, Edges.class, Works.class})
     static class Application {
 
-        /** Savepoints are its own to make. */
+        /** This transaction manager supports savepoints. */
         @Bean
         PlatformTransactionManager transactionManager(DataSource source) {
             return new JdbcTransactionManager(source);
         }
     }
 
-    /** Local transactions with work in the middle. */
+    /** Local transactions that run a callback in the middle. */
     static class Works {
 
         private final JdbcTemplate jdbc;
@@ -104,7 +104,7 @@ class ConversationEdgesIT {
                 try {
                     jdbc.update("insert into no_such_table values (1)");
                 } catch (DataAccessException swallowed) {
-                    // What careless code does: the database has failed the whole transaction.
+                    // Careless code ignores the error, although the database has failed the whole transaction.
                 }
             }
         }
@@ -122,10 +122,10 @@ class ConversationEdgesIT {
         }
     }
 
-    /** What a call does in the middle of its work, so that something else can be done meanwhile. */
+    /** Runs in the middle of a call's work, so that a test can do something else meanwhile. */
     private static volatile Runnable pause = () -> {};
 
-    /** Whether a thread waits for its turn in what is held open. */
+    /** Returns whether a thread is waiting for its turn in a held transaction. */
     private static boolean somebodyWaits() {
         return Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)
@@ -137,7 +137,7 @@ class ConversationEdgesIT {
         Awaitility.await().until(() -> latch.getCount() == 0);
     }
 
-    /** What other services can call. */
+    /** Endpoints for other services. */
     @RestController
     static class Edges {
 
@@ -229,7 +229,7 @@ class ConversationEdgesIT {
         transaction = TransactionId.of(System.currentTimeMillis(), random).value();
     }
 
-    /** Whatever a test has left behind in the sessions of the pool. */
+    /** Discards the session state that a test left in the pool. */
     @AfterEach
     void freshConnections() throws SQLException, IOException, InterruptedException {
         tellAborts();
@@ -239,7 +239,10 @@ class ConversationEdgesIT {
                 .softEvictConnections();
     }
 
-    /** As the coordinator: what is still held open would keep the next test waiting for its locks until its time is up. */
+    /**
+     * Delivers the aborts as a coordinator would. A held transaction would otherwise block the next test with its locks
+     * until it times out.
+     */
     private void tellAborts() throws IOException, InterruptedException {
         for (StubCoordinator.Request request : coordinator.decisions()) {
             if (request.path().endsWith("/abort")) {
@@ -268,7 +271,10 @@ class ConversationEdgesIT {
         bank.bean(RestClient.class).post().uri(bank.url(path)).retrieve().toBodilessEntity();
     }
 
-    /** As the initiator: the coordinator of the test commits without asking, so what is held is asked here. */
+    /**
+     * Runs a conversation as its initiator. The stub coordinator commits without a voting round, so this method
+     * requests the held branch's vote.
+     */
     private void conversation(Runnable work) throws IOException, InterruptedException {
         bank.bean(Journeys.class).inConversation(work);
         StubCoordinator.Request decision = coordinator.decisions().get(0);
@@ -283,7 +289,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aSavepointBeforeTheFirstStatementDoesNotTakeBackWhatEarlierWorkDid() throws Exception {
+    void savepointBeforeTheFirstStatementKeepsEarlierWork() throws Exception {
         conversation(() -> {
             local().executeWithoutResult(status -> {
                 status.createSavepoint();
@@ -301,7 +307,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void nestedWorkMayBeTheFirstThingInALaterLocalTransaction() throws Exception {
+    void laterLocalTransactionMayStartWithNestedWork() throws Exception {
         TransactionTemplate nested = local();
         nested.setPropagationBehavior(TransactionDefinition.PROPAGATION_NESTED);
         conversation(() -> {
@@ -316,7 +322,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void theSessionKeepsItsNameWhenItsFirstSavepointIsGoneBackTo() throws Exception {
+    void sessionKeepsItsNameAfterARollbackToItsFirstSavepoint() throws Exception {
         conversation(() -> {
             local().executeWithoutResult(status -> {
                 Object mark = status.createSavepoint();
@@ -329,7 +335,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void whatALocalTransactionDoesWhileACallInsideOfItIsUnderWayIsNotUndoneWithThat() throws Exception {
+    void writeDuringAFailingInnerCallIsNotSilentlyLost() throws Exception {
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch written = new CountDownLatch(1);
         pause = () -> {
@@ -358,7 +364,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aLocalTransactionBesideACallIsNotUndoneWithThat() throws Exception {
+    void writeConcurrentWithAFailingCallIsNotSilentlyLost() throws Exception {
         CountDownLatch begun = new CountDownLatch(1);
         CountDownLatch inside = new CountDownLatch(1);
         CountDownLatch written = new CountDownLatch(1);
@@ -389,7 +395,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aCallThatHasEndedWellIsNotLostWithASavepointAroundIt() throws Exception {
+    void successfulCallIsNotLostWithAnEnclosingSavepoint() throws Exception {
         Throwable aborted = catchThrowable(() -> conversation(() -> local().executeWithoutResult(status -> {
             write("a");
             Object mark = status.createSavepoint();
@@ -405,7 +411,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aCallThatHasEndedWellIsNotLostWithAFailedLocalTransactionThatIsTriedAgain() throws Exception {
+    void successfulCallIsNotLostWhenALocalTransactionIsRetried() throws Exception {
         Works works = bank.bean(Works.class);
         Throwable aborted = catchThrowable(() -> conversation(() -> {
             bank.bean(Notes.class).write("first");
@@ -421,7 +427,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aCallThatFailsLeavesNothingOfTheCallsThatItMadeBeforeItsOwnWork() throws Exception {
+    void failedCallUndoesTheCallsThatPrecededItsOwnWork() throws Exception {
         Throwable aborted = catchThrowable(() -> conversation(() -> {
             Throwable unused = catchThrowable(() -> post("/call-then-write-then-fail/" + bank.port() + "/a"));
             post("/write/b");
@@ -435,7 +441,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void workThatSetsAnotherSchemaThanTheFirstIsRefused() {
+    void rejectsWorkThatSetsADifferentSchema() {
         assertThatThrownBy(() -> conversation(() -> {
                     bank.bean(Notes.class).write("a");
                     writeIn("other", "b");
@@ -447,7 +453,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void workOfOneSchemaIsOneConversation() throws Exception {
+    void workInTheSameSchemaSharesOneConversation() throws Exception {
         conversation(() -> {
             writeIn("other", "a");
             writeIn("other", "b");
@@ -457,7 +463,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void workThatSetsNoSchemaDoesNotGetTheOneThatTheFirstHasSet() {
+    void workWithoutASchemaDoesNotInheritTheFirstCallsSchema() {
         assertThatThrownBy(() -> conversation(() -> {
                     writeIn("other", "a");
                     bank.bean(Notes.class).write("b");
@@ -470,7 +476,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void theSchemaThatWasSetBackIsNotLeftBehindInThePool() throws Exception {
+    void resetSchemaDoesNotLeakIntoThePool() throws Exception {
         conversation(() -> writeIn("other", "a"));
 
         List<Connection> all = new ArrayList<>();
@@ -488,7 +494,7 @@ class ConversationEdgesIT {
         }
     }
 
-    /** As providers of connections for one schema per tenant do. */
+    /** Switches the schema as schema-per-tenant connection providers do. */
     private void writeIn(String schema, String text) {
         try (Connection connection = bank.bean(DataSource.class).getConnection()) {
             connection.setSchema(schema);
@@ -506,7 +512,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void whatTheDriversOwnConnectionDoesIsNotCommittedByGivingItBack() throws Exception {
+    void returningAConnectionDoesNotCommitUnwrappedWork() throws Exception {
         Throwable failed = catchThrowable(() -> bank.bean(Journeys.class).inConversation(() -> {
             bank.bean(Notes.class).write("a");
             try (Connection connection = bank.bean(DataSource.class).getConnection()) {
@@ -525,7 +531,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void whatTheDriversOwnConnectionDoesInALaterLocalTransactionIsRolledBackWithThat() throws Exception {
+    void unwrappedWorkRollsBackWithItsLaterLocalTransaction() throws Exception {
         Throwable aborted = catchThrowable(() -> conversation(() -> {
             try (Connection connection = bank.bean(DataSource.class).getConnection()) {
                 connection.setAutoCommit(false);
@@ -545,7 +551,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void twoLocalTransactionsOfOneThreadDoNotWaitForEachOtherUntilTheTimeIsUp() throws Exception {
+    void twoLocalTransactionsOfOneThreadDoNotDeadlock() throws Exception {
         long since = System.nanoTime();
 
         call("/interleaved", "1", Duration.ofSeconds(6));
@@ -555,7 +561,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aBodyOfUnknownLengthIsPassedOnThatCameByHttp2() throws Exception {
+    void forwardsAnHttp2BodyOfUnknownLength() throws Exception {
         coordinator.behave(request -> request.path().equals("/v1/participants")
                 ? new StubCoordinator.Answer(
                         200,
@@ -583,13 +589,13 @@ class ConversationEdgesIT {
         }
     }
 
-    /** By the end of its name, which the session has. */
+    /** Returns an instance name with the suffix that appears in the session's name. */
     private String instance() {
         return "any-" + sessions().get(0).replaceAll(".* ", "");
     }
 
     @Test
-    void aCallInsideOfOneThatOnlyReadsMayWrite() throws Exception {
+    void callInsideAReadOnlyCallMayWrite() throws Exception {
         conversation(() -> {
             bank.bean(Notes.class).write("a");
             bank.bean(Works.class).reading(() -> post("/write/b"));
@@ -599,7 +605,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aCallThatWorksWhenTheTimeIsUpIsToldSo() throws Exception {
+    void callInProgressReportsTheTimeout() throws Exception {
         pause = () -> Awaitility.await().until(() -> sessions().isEmpty());
         HttpResponse<String> late = call("/slowly/a", "1", Duration.ofMillis(500));
 
@@ -608,7 +614,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aCallThatWaitsForTheFirstOneWhichFailsBeginsAnew() throws Exception {
+    void waitingCallStartsANewTransactionWhenTheFirstCallFails() throws Exception {
         pause = () -> Awaitility.await().until(ConversationEdgesIT::somebodyWaits);
         CompletableFuture<HttpResponse<String>> first =
                 http.sendAsync(request("/slowly-then-fail/a", "1", Duration.ofSeconds(20)), BodyHandlers.ofString());
@@ -625,7 +631,7 @@ class ConversationEdgesIT {
     }
 
     @Test
-    void aCallThatComesAgainAfterItHasFailedIsCarriedOutOnce() throws Exception {
+    void retryOfAFailedCallIsExecutedOnce() throws Exception {
         call("/write/a", "1", Duration.ofSeconds(20));
         call("/write-then-fail/b", "2", Duration.ofSeconds(20));
 

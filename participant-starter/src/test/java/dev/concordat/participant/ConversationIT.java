@@ -30,7 +30,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.web.client.RestClient;
 
-/** Calls of one global transaction that go on in one local transaction, as their caller and the coordinator see them. */
+/**
+ * Tests conversations, in which calls of one global transaction share a local transaction, as the caller and the
+ * coordinator see them.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationIT {
 
@@ -58,7 +61,10 @@ class ConversationIT {
         held = "\"1\";participant=\"bank\";instance=\"" + instance + "\"";
     }
 
-    /** As what it is registered, beside the name that was set: another process by that name must not be taken for it. */
+    /**
+     * Returns the per-process names that the instance registers alongside its configured name. They distinguish it from
+     * another process with the same configured name.
+     */
     private List<String> lives() {
         return coordinator.requests().stream()
                 .map(StubCoordinator.Request::path)
@@ -87,7 +93,7 @@ class ConversationIT {
     }
 
     @Test
-    void theFirstCallStaysOpenAndNamesWhoHoldsIt() throws Exception {
+    void firstCallStaysOpenAndNamesTheHoldingInstance() throws Exception {
         HttpResponse<String> first = call("/write/a", "1");
 
         assertThat(first.statusCode()).isEqualTo(200);
@@ -99,7 +105,7 @@ class ConversationIT {
     }
 
     @Test
-    void laterCallsSeeWhatEarlierOnesWroteAndAnswerWithTheSameItem() throws Exception {
+    void laterCallsSeeEarlierWritesAndReturnTheSameItem() throws Exception {
         call("/write/a", "1");
         HttpResponse<String> second = call("/write/b", "2");
         HttpResponse<String> third = call("/read", "3");
@@ -111,7 +117,7 @@ class ConversationIT {
     }
 
     @Test
-    void askedItPreparesOnceAndTheCommitMakesAllOfItVisible() throws Exception {
+    void preparesOnceOnRequestAndCommitsAllCalls() throws Exception {
         call("/write/a", "1");
         call("/write/b", "2");
 
@@ -127,7 +133,7 @@ class ConversationIT {
     }
 
     @Test
-    void whatIsDoneAfterTheCommitIsDoneAfterTheOutcomeForEachCall() throws Exception {
+    void afterCommitCallbacksOfEachCallWaitForTheOutcome() throws Exception {
         call("/write/a", "1");
         call("/write/b", "2");
         order("prepare");
@@ -140,7 +146,7 @@ class ConversationIT {
     }
 
     @Test
-    void aCallThatFailsIsUndoneAndTheEarlierOnesStay() throws Exception {
+    void failedCallIsUndoneAndEarlierCallsAreKept() throws Exception {
         call("/write/a", "1");
         HttpResponse<String> failed = call("/write-then-fail/b", "2");
         HttpResponse<String> rolledBack = call("/write/a", "3");
@@ -156,7 +162,7 @@ class ConversationIT {
     }
 
     @Test
-    void aFirstCallThatFailsLeavesNothingAndTheNextBeginsAnew() throws Exception {
+    void failedFirstCallLeavesNothingAndTheNextStartsAgain() throws Exception {
         HttpResponse<String> failed = call("/write-then-fail/a", "1");
 
         assertThat(branches(failed)).isEmpty();
@@ -169,7 +175,7 @@ class ConversationIT {
     }
 
     @Test
-    void severalLocalTransactionsOfOneCallAreOnePieceOfWork() throws Exception {
+    void localTransactionsOfOneCallFormOneUnitOfWork() throws Exception {
         HttpResponse<String> first = call("/twice/a", "1");
         call("/twice/b", "2");
 
@@ -180,7 +186,7 @@ class ConversationIT {
     }
 
     @Test
-    void anAbortEndsItAtOnceAndLateWorkIsRefused() throws Exception {
+    void abortRollsBackImmediatelyAndRejectsLateWork() throws Exception {
         call("/write/a", "1");
 
         assertThat(order("abort")).contains("\"result\":\"done\"");
@@ -192,7 +198,7 @@ class ConversationIT {
     }
 
     @Test
-    void aCallBehindTheVoteIsRefused() throws Exception {
+    void rejectsACallAfterTheVote() throws Exception {
         call("/write/a", "1");
         order("prepare");
 
@@ -205,7 +211,7 @@ class ConversationIT {
     }
 
     @Test
-    void itEndsWithItsTimeAndIsThenRefused() throws Exception {
+    void timedOutConversationIsRolledBackAndRejected() throws Exception {
         call("/write/a", "1", Duration.ofMillis(500));
 
         await().untilAsserted(() -> assertThat(sessions()).isEmpty());
@@ -215,7 +221,7 @@ class ConversationIT {
     }
 
     @Test
-    void whatHasOnlyReadSaysSoAsOftenAsItIsAsked() throws Exception {
+    void readOnlyConversationVotesReadOnlyEveryTime() throws Exception {
         call("/read", "1");
 
         assertThat(order("prepare")).contains("\"result\":\"read-only\"");
@@ -225,7 +231,7 @@ class ConversationIT {
     }
 
     @Test
-    void callsAtOnceWorkOneAfterTheOther() throws Exception {
+    void concurrentCallsRunSequentially() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> calls = new ArrayList<>();
         for (int i = 1; i <= 8; i++) {
             calls.add(http.sendAsync(
@@ -245,7 +251,7 @@ class ConversationIT {
     }
 
     @Test
-    void aServiceThatIsCalledByWhatItCalledGoesOnInTheSameLocalTransaction() throws Exception {
+    void reentrantCallContinuesInTheSameLocalTransaction() throws Exception {
         HttpResponse<String> outer = call("/nested/" + bank.port() + "/a", "1");
 
         assertThat(outer.statusCode()).isEqualTo(200);
@@ -256,7 +262,7 @@ class ConversationIT {
     }
 
     @Test
-    void aCallThatComesTwiceCannotCommit() throws Exception {
+    void duplicateCallPreventsTheCommit() throws Exception {
         call("/write/a", "1");
         call("/write/b", "2");
 
@@ -268,7 +274,7 @@ class ConversationIT {
     }
 
     @Test
-    void thereAreOnlySoManyAtOnce() throws Exception {
+    void limitsTheNumberOfHeldTransactions() throws Exception {
         String first = transaction;
         call("/write/a", "1");
         anotherTransaction();
@@ -292,7 +298,7 @@ class ConversationIT {
     }
 
     @Test
-    void whatWasDecidedWithoutItIsEndedByAnInquiry() throws Exception {
+    void inquiryEndsAHeldBranchThatMissedTheDecision() throws Exception {
         call("/write/a", "1");
         coordinator.behave(request -> request.path().endsWith("/v1/outcomes")
                 ? new StubCoordinator.Answer(
@@ -307,7 +313,7 @@ class ConversationIT {
     }
 
     @Test
-    void aSessionThatIsKilledBetweenTwoCallsCannotGoOnNorVote() throws Exception {
+    void sessionKilledBetweenCallsCannotContinueOrVote() throws Exception {
         call("/write/a", "1");
         bank.query("select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'held %'"
                 + " and datname = current_database()");
@@ -320,7 +326,7 @@ class ConversationIT {
     }
 
     @Test
-    void aSessionThatIsKilledBeforeTheVoteIsARefusal() throws Exception {
+    void sessionKilledBeforeTheVoteVotesRefused() throws Exception {
         call("/write/a", "1");
         bank.query("select pg_terminate_backend(pid) from pg_stat_activity where application_name like 'held %'"
                 + " and datname = current_database()");
@@ -331,7 +337,7 @@ class ConversationIT {
     }
 
     @Test
-    void aCommitThatWasNeverVotedForIsAHazardAndEndsIt() throws Exception {
+    void commitWithoutAVoteIsAHazardAndRollsBack() throws Exception {
         call("/write/a", "1");
 
         assertThat(order("commit")).contains("\"result\":\"hazard\"");
@@ -341,7 +347,7 @@ class ConversationIT {
     }
 
     @Test
-    void aVoteThatAnotherInstanceWasAskedForIsRefused() throws Exception {
+    void refusesAVoteRequestMeantForAnotherInstance() throws Exception {
         call("/write/a", "1");
 
         String answer = http.send(
@@ -359,7 +365,7 @@ class ConversationIT {
     }
 
     @Test
-    void aParticipantMayHoldByItsOwnWishAndAnOrderedStopRollsBackWhatNobodyAsksFor() throws Exception {
+    void participantMayHoldByConfigurationAndRollsBackAtShutdown() throws Exception {
         RunningNotes other = RunningNotes.start(
                 bank.database(),
                 "bank",
@@ -379,7 +385,7 @@ class ConversationIT {
     }
 
     @Test
-    void anInitiatorsOwnLocalTransactionsAreOneConversationToo() {
+    void initiatorsLocalTransactionsAlsoFormOneConversation() {
         Journeys journeys = bank.bean(Journeys.class);
         journeys.inConversation(() -> {
             bank.bean(Notes.class).write("a");
@@ -394,7 +400,7 @@ class ConversationIT {
     }
 
     @Test
-    void anInitiatorThatFailsEndsItAtOnce() {
+    void failingInitiatorEndsTheConversationImmediately() {
         Journeys journeys = bank.bean(Journeys.class);
         assertThatThrownBy(() -> journeys.inConversation(() -> {
                     bank.bean(Notes.class).write("a");
@@ -407,7 +413,7 @@ class ConversationIT {
     }
 
     @Test
-    void olderCoordinatorsAreNamedAsSuch() {
+    void olderCoordinatorsAreReportedAsNeedingAnUpgrade() {
         coordinator.behave(request -> request.body().contains("instance")
                 ? new StubCoordinator.Answer(
                         400,
@@ -448,7 +454,7 @@ class ConversationIT {
         }
 
         @Test
-        void aLaterCallIsPassedOnToTheOneThatHoldsIt() throws Exception {
+        void laterCallIsForwardedToTheHoldingInstance() throws Exception {
             coordinator.behave(request -> participants(request, instance, bank.url("/concordat")));
             call("/write/a", "1");
 
@@ -468,7 +474,7 @@ class ConversationIT {
         }
 
         @Test
-        void anAbortThatReachesAnotherInstanceKeepsTheHolderFromPreparing() throws Exception {
+        void abortAtAnotherInstancePreventsTheHolderFromPreparing() throws Exception {
             call("/write/a", "1");
 
             assertThat(orderAt(other, "abort", "1")).contains("\"result\":\"done\"");
@@ -479,7 +485,7 @@ class ConversationIT {
         }
 
         @Test
-        void whatWaitsHereHearsOfOutcomesThatTheOtherOneWasTold() throws Exception {
+        void callbacksReceiveOutcomesDeliveredToAnotherInstance() throws Exception {
             List<String> heard = bank.bean(CommitListener.class).heard();
             http.send(request(bank.url("/write/aborted"), "1", TIME, false), BodyHandlers.ofString());
             orderAt(other, "abort", "1");
@@ -498,7 +504,7 @@ class ConversationIT {
         }
 
         @Test
-        void oneThatIsNotToBeFoundIsNamedWithTheRemedy() throws Exception {
+        void unknownHolderIsReportedWithTheRemedy() throws Exception {
             call("/write/a", "1");
 
             HttpResponse<String> refused = at(other, "/write/b", "2");
@@ -513,7 +519,7 @@ class ConversationIT {
         }
 
         @Test
-        void oneThatCannotBeReachedIsNamedToo() throws Exception {
+        void unreachableHolderIsReported() throws Exception {
             coordinator.behave(request -> participants(request, instance, ClosedPort.URL + "/concordat"));
             call("/write/a", "1");
 
@@ -528,7 +534,7 @@ class ConversationIT {
         }
 
         @Test
-        void aCallIsPassedOnOnceOnly() throws Exception {
+        void callIsForwardedAtMostOnce() throws Exception {
             call("/write/a", "1");
 
             HttpResponse<String> refused = http.send(
@@ -561,7 +567,7 @@ class ConversationIT {
     }
 
     @Test
-    void withoutTheWishACallPreparesAsItReturns() throws Exception {
+    void callPreparesOnReturnByDefault() throws Exception {
         HttpResponse<String> early =
                 http.send(request(bank.url("/write/a"), "1", TIME, false), BodyHandlers.ofString());
 

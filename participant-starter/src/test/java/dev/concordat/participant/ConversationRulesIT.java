@@ -37,7 +37,7 @@ import org.springframework.web.bind.annotation.PostMapping;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
-/** What {@code @Transactional} says of a method holds for each call of a conversation, as it does without one. */
+/** Tests that the attributes of {@code @Transactional} apply to each call of a conversation, as they do outside one. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ConversationRulesIT {
 
@@ -51,7 +51,7 @@ class ConversationRulesIT {
     @Import({NotesApplication.class, Rules.class, Doors.class})
     static class Application {}
 
-    /** Methods that say more than that they are transactional. */
+    /** Methods that set attributes of {@code @Transactional}. */
     static class Rules {
 
         private final JdbcTemplate jdbc;
@@ -95,7 +95,7 @@ class ConversationRulesIT {
         }
     }
 
-    /** The same for other services. */
+    /** Exposes those methods to other services. */
     @RestController
     static class Doors {
 
@@ -146,7 +146,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void anIndependentLocalTransactionStaysWhenTheConversationEndsInAnAbort() throws Exception {
+    void independentLocalTransactionSurvivesTheAbort() throws Exception {
         assertThat(call("/write/a", "1").statusCode()).isEqualTo(200);
         assertThat(call("/rules/audited/b", "2").statusCode()).isEqualTo(200);
 
@@ -156,7 +156,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void aMethodThatOnlyReadsMayNotWriteAndTheNextCallMay() throws Exception {
+    void readOnlyMethodCannotWriteButTheNextCallCan() throws Exception {
         call("/write/a", "1");
         HttpResponse<String> refused = call("/rules/reading/b", "2");
         assertThat(call("/rules/looking/-", "3").statusCode()).isEqualTo(200);
@@ -169,7 +169,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void theTimeoutOfAMethodIsThatOfItsCallAlone() throws Exception {
+    void methodTimeoutAppliesOnlyToItsCall() throws Exception {
         call("/write/a", "1");
         HttpResponse<String> late = call("/rules/hurried/b", "2");
         assertThat(call("/write/c", "3").statusCode()).isEqualTo(200);
@@ -181,7 +181,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void theIsolationLevelIsThatOfTheFirstCall() throws Exception {
+    void firstCallDeterminesTheIsolationLevel() throws Exception {
         assertThat(call("/rules/serializable/-", "1").body()).isEqualTo("serializable");
         order(bank, "abort");
 
@@ -192,7 +192,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void aDeferredConstraintIsCheckedAsItVotes() throws Exception {
+    void deferredConstraintIsCheckedAtTheVote() throws Exception {
         call("/write/a", "1");
         assertThat(call("/rules/violating/b", "2").statusCode()).isEqualTo(200);
 
@@ -202,7 +202,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void aLocalTransactionThatTakesBackACallThatEndedWellLeavesOnlyTheAbort() {
+    void rollingBackASuccessfulCallForcesAnAbort() {
         TransactionTemplate local = new TransactionTemplate(bank.bean(PlatformTransactionManager.class));
 
         assertThatThrownBy(() -> bank.bean(Journeys.class).inConversation(() -> {
@@ -226,7 +226,7 @@ class ConversationRulesIT {
     }
 
     @Test
-    void anOrderedStopWaitsForTheVoteAndAnotherInstanceCarriesOutTheDecision() throws Exception {
+    void gracefulShutdownAwaitsTheVoteAndAnotherInstanceFinishes() throws Exception {
         RunningNotes leaving = RunningNotes.start(
                 Application.class, bank.database(), "bank", coordinator, "concordat.participant.drain=20s");
         http.send(request(leaving.url("/write/a"), "1"), BodyHandlers.ofString());
@@ -241,7 +241,7 @@ class ConversationRulesIT {
         assertThat(bank.notes()).containsExactly("a");
     }
 
-    /** From then on it is stopping. */
+    /** Waits until the instance rejects a new transaction, which shows that it is shutting down. */
     private void anotherTransactionIsRefusedBy(RunningNotes leaving) {
         String ours = transaction;
         await().atMost(Duration.ofSeconds(10)).until(() -> {

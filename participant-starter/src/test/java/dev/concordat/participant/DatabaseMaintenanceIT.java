@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A service on a server with few slots, whose database is the source of a real logical subscription. */
+/** Tests a service on a server with few slots, whose database is the source of a real logical subscription. */
 @ExtendWith(OutputCaptureExtension.class)
 class DatabaseMaintenanceIT {
 

@@ -33,7 +33,10 @@ import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.transaction.TransactionException;
 import org.springframework.transaction.annotation.EnableTransactionManagement;
 
-/** An application's own tests on a database in memory, with the starter on the class path and nothing else said. */
+/**
+ * Tests an application that uses an in-memory database in its own tests, with the starter on the class path but not
+ * configured.
+ */
 @ExtendWith(OutputCaptureExtension.class)
 class EmbeddedApplicationTest {
 
@@ -52,7 +55,10 @@ class EmbeddedApplicationTest {
     @EnableTransactionManagement
     static class Transactional {}
 
-    /** They are package-private, as applications name them by no class. */
+    /**
+     * Loads an auto-configuration class by name. They are package-private, because applications do not refer to them by
+     * class.
+     */
     private static Class<?> type(String name) {
         try {
             return Class.forName("dev.concordat.participant.autoconfigure." + name);
@@ -67,7 +73,7 @@ class EmbeddedApplicationTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"h2", "hsqldb"})
-    void itStartsWithoutANameAndWithoutACoordinatorAndWorks(String kind, CapturedOutput output) {
+    void startsWithoutANameOrACoordinator(String kind, CapturedOutput output) {
         runner.withPropertyValues(memory(kind)).run(context -> {
             assertThat(context).hasNotFailed();
             JdbcTemplate jdbc = context.getBean(JdbcTemplate.class);
@@ -78,25 +84,25 @@ class EmbeddedApplicationTest {
     }
 
     @Test
-    void theDriverOfPostgresqlNeedNotBeThere() {
+    void postgresqlDriverIsNotRequired() {
         runner.withPropertyValues(memory("h2"))
                 .withClassLoader(new FilteredClassLoader("org.postgresql"))
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void theDatabaseThatBootMakesItselfIsEmbeddedToo() {
+    void bootsDefaultDatabaseCountsAsEmbedded() {
         runner.run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void aNameThatIsNoneForAParticipantIsNoHindranceWhereNobodyTakesPart() {
+    void invalidParticipantNameIsAllowedWhenNothingParticipates() {
         runner.withPropertyValues(memory("h2"), "spring.application.name=Spring PetClinic")
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
     @Test
-    void aGlobalTransactionCannotBeginAndSaysWhichSettingIsMissing() {
+    void beginningAGlobalTransactionFailsAndNamesTheMissingSetting() {
         runner.withPropertyValues(memory("h2")).run(context -> assertThatThrownBy(
                         () -> context.getBean(GlobalTransactionTemplate.class).execute(transaction -> "x"))
                 .isInstanceOf(TransactionException.class)
@@ -108,7 +114,7 @@ class EmbeddedApplicationTest {
     }
 
     @Test
-    void workOfAGlobalTransactionThatReachesItIsRefusedAndAborts() {
+    void globalWorkOnAnEmbeddedDatabaseIsRejectedAndAborts() {
         try (StubCoordinator coordinator = new StubCoordinator()) {
             runner.withPropertyValues(
                             memory("h2"),
@@ -145,7 +151,7 @@ class EmbeddedApplicationTest {
     }
 
     @Test
-    void aCallOfAGlobalTransactionIsTurnedAwayByAServiceWithoutAName() {
+    void serviceWithoutANameRejectsCallsOfAGlobalTransaction() {
         runner.withPropertyValues(memory("h2")).run(context -> {
             MockHttpServletRequest request = new MockHttpServletRequest("POST", "/notes");
             request.addHeader("Concordat-Transaction", "\"01HF7YAT000000000000000000\";timeout=1000;branch=\"1\"");
@@ -164,7 +170,7 @@ class EmbeddedApplicationTest {
     }
 
     @Test
-    void aFileOfTheSameKindStopsTheStart(@TempDir Path directory) {
+    void fileDatabaseFailsStartup(@TempDir Path directory) {
         runner.withPropertyValues(
                         "spring.datasource.url=jdbc:h2:file:" + directory.resolve("notes"),
                         "spring.application.name=trip",
@@ -176,13 +182,13 @@ class EmbeddedApplicationTest {
     }
 
     @Test
-    void aFileOfTheSameKindWithoutANameStopsTheStartToo(@TempDir Path directory) {
+    void fileDatabaseFailsStartupWithoutANameToo(@TempDir Path directory) {
         runner.withPropertyValues("spring.datasource.url=jdbc:h2:file:" + directory.resolve("notes"))
                 .run(context -> assertThat(context).hasFailed());
     }
 
     @Test
-    void theDataSourceStaysWhatItWas() {
+    void dataSourceStillUnwrapsToItsPool() {
         runner.withPropertyValues(memory("h2")).run(context -> assertThat(
                         context.getBean(DataSource.class).isWrapperFor(com.zaxxer.hikari.HikariDataSource.class))
                 .isTrue());

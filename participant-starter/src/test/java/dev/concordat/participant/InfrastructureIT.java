@@ -46,7 +46,7 @@ import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Libraries that run their own local transactions in the application's database. */
+/** Tests libraries that run their own local transactions in the application's database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InfrastructureIT {
 

@@ -26,7 +26,7 @@ import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** Global transactions from the side of the one who begins them. */
+/** Tests global transactions from the initiator's side. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class InitiatorIT {
 
@@ -64,7 +64,7 @@ class InitiatorIT {
     }
 
     @Test
-    void theUsualTransferIsOneRequestToTheCoordinatorAndOnePreparePerBranch() throws Exception {
+    void transferTakesOneCoordinatorRequestAndOnePreparePerBranch() throws Exception {
         journeys.run(() -> {
             notes.write("trip");
             callHotel("/write/room");
@@ -85,7 +85,7 @@ class InitiatorIT {
     }
 
     @Test
-    void readingOnlyAsksNobody() throws Exception {
+    void readOnlyTransactionSendsNoRequest() throws Exception {
         journeys.run(() -> {
             notes.readInTransaction();
             notes.readOnly();
@@ -137,7 +137,7 @@ class InitiatorIT {
     }
 
     @Test
-    void aLostAnswerIsAskedForAgainWithTheSameBody() throws Exception {
+    void lostResponseIsRetriedWithTheSameBody() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         coordinator.behave(request -> request.path().endsWith("/commit") && attempts.incrementAndGet() < 3
                 ? new StubCoordinator.Answer(0, "")
@@ -151,7 +151,7 @@ class InitiatorIT {
     }
 
     @Test
-    void whenNoAnswerComesTheOutcomeIsUnknownAndTheExceptionSaysWhatToDo() {
+    void missingResponseThrowsUnknownOutcomeWithTheRemedy() {
         coordinator.behave(request -> new StubCoordinator.Answer(0, ""));
 
         assertThatThrownBy(() -> journeys.run(() -> notes.write("trip")))
@@ -172,7 +172,7 @@ class InitiatorIT {
     }
 
     @Test
-    void whenEveryAttemptIsRefusedNothingIsDecidedAndTheTransactionIsAborted() {
+    void abortsWhenEveryCommitAttemptIsRejected() {
         coordinator.behave(request -> request.path().endsWith("/commit")
                 ? StubCoordinator.refusing(request)
                 : StubCoordinator.committing(request));
@@ -185,7 +185,7 @@ class InitiatorIT {
     }
 
     @Test
-    void whenAProxyRefusesForTheCoordinatorsTheOutcomeIsUnknown() {
+    void proxyRejectionLeavesTheOutcomeUnknown() {
         coordinator.behave(StubCoordinator::proxying);
 
         assertThatThrownBy(() -> journeys.run(() -> notes.write("trip"))).isInstanceOf(UnknownOutcomeException.class);
@@ -193,7 +193,7 @@ class InitiatorIT {
     }
 
     @Test
-    void aSuccessfulAnswerWithoutTheHeaderMakesTheCommitFailAndNamesTheUrl() {
+    void successWithoutTheHeaderFailsTheCommitAndNamesTheUrl() {
         assertThatThrownBy(() -> journeys.run(() -> {
                     notes.write("trip");
                     post(stranger.url() + "/anything");
@@ -206,7 +206,7 @@ class InitiatorIT {
     }
 
     @Test
-    void aCallThatWasSwallowedAfterItsAnswerWasLostAbortsTheTransaction() {
+    void lostCallAbortsEvenIfItsExceptionIsCaught() {
         stranger.behave(request -> new StubCoordinator.Answer(0, ""));
 
         assertThatThrownBy(() -> journeys.run(() -> {
@@ -264,7 +264,7 @@ class InitiatorIT {
     }
 
     @Test
-    void aSwallowedRefusalDoomsTheTransaction() {
+    void swallowedRefusalMarksTheTransactionRollbackOnly() {
         assertThatThrownBy(() -> journeys.run(() -> {
                     callHotel("/write/room");
                     try {
@@ -278,7 +278,7 @@ class InitiatorIT {
     }
 
     @Test
-    void requiresNewCommitsByItselfOutsideOfTheBranch() {
+    void requiresNewCommitsIndependentlyOfTheBranch() {
         assertThatThrownBy(() -> journeys.run(() -> {
                     notes.writeWithIndependentAudit("trip", () -> notes.audit("audit"));
                     assertThat(travel.notes()).containsExactly("audit");
@@ -291,7 +291,7 @@ class InitiatorIT {
     }
 
     @Test
-    void aTransactionWhoseTimeIsUpAborts() {
+    void timedOutTransactionAborts() {
         assertThatThrownBy(() -> journeys.runHurried(() -> {
                     while (!GlobalTransactionContext.current()
                             .orElseThrow()
@@ -339,7 +339,7 @@ class InitiatorIT {
     }
 
     @Test
-    void restTemplateTakesTheTransactionAlong() throws Exception {
+    void restTemplatePropagatesTheTransaction() throws Exception {
         journeys.run(() -> travel.bean(RestTemplate.class).postForEntity(hotel.url("/write/room"), null, String.class));
 
         assertThat(hotel.prepared()).hasSize(1);
@@ -347,7 +347,7 @@ class InitiatorIT {
     }
 
     @Test
-    void httpInterfacesTakeTheTransactionAlong() throws Exception {
+    void httpInterfacesPropagateTheTransaction() throws Exception {
         journeys.run(() -> travel.bean(HotelService.class).write("room"));
 
         assertThat(hotel.prepared()).hasSize(1);
@@ -355,7 +355,7 @@ class InitiatorIT {
     }
 
     @Test
-    void nestedParticipantsAreCarriedToTheInitiator() throws Exception {
+    void nestedParticipantsAreReportedToTheInitiator() throws Exception {
         journeys.run(() -> callHotel("/nested/" + travel.port() + "/deep"));
 
         assertThat(coordinator.decisions()).singleElement().satisfies(request -> assertThat(request.body())

@@ -16,7 +16,7 @@ class LocalWorksTest {
     }
 
     @Test
-    void anotherCallOfALibrarysMethodIsNoOtherAttemptAtTheSame() {
+    void libraryMethodAtAnotherCallSiteIsNotARetry() {
         begin("org.springframework.data.jpa.repository.support.SimpleJpaRepository.save");
 
         LocalWork debit = LocalWorks.current();
@@ -26,7 +26,7 @@ class LocalWorksTest {
     }
 
     @Test
-    void theSameCallOfItIs() {
+    void libraryMethodAtTheSameCallSiteIsARetry() {
         begin("org.springframework.data.jpa.repository.support.SimpleJpaRepository.save");
         LocalWork[] attempts = new LocalWork[2];
 
@@ -38,7 +38,7 @@ class LocalWorksTest {
     }
 
     @Test
-    void aMethodOfTheApplicationIsItsOwnName() {
+    void applicationMethodIsIdentifiedByItsName() {
         begin("com.example.Accounts.debit");
 
         assertThat(LocalWorks.current().definition()).isEqualTo("com.example.Accounts.debit");

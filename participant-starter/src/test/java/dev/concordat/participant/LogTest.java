@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** A log line is a fixed message with key-values, by which a machine finds it and what it is about. */
+/** Checks that every log line is a fixed message with key-values, so that tools can find the line and its subject. */
 class LogTest {
 
     private static final Path SOURCES = Path.of("src/main/java");
@@ -47,7 +47,7 @@ class LogTest {
         }
     }
 
-    /** The literals that it begins with, as one; empty if it begins with something else. */
+    /** Returns the leading string literals, concatenated; empty if the arguments start with something else. */
     private static String message(String arguments) {
         Matcher text = TEXT.matcher(arguments);
         return text.find() ? text.group().replaceAll("\"\\s*\\+\\s*\"", "") : "";

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The migrations in the jar, run by the tools that they are for, where the starter makes nothing itself. */
+/** Runs the jar's migrations with the tools that they are written for, while the starter itself creates nothing. */
 class MigrationsIT {
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -34,7 +34,7 @@ class MigrationsIT {
                         + "|select id from databasechangelog where exectype = 'EXECUTED'"
                         + "|concordat-fence-1"
             })
-    void theFenceIsMadeByTheToolOfTheApplicationAndABranchCanUseIt(
+    void applicationsMigrationToolCreatesAUsableFenceTable(
             String enabled, String where, String more, String history, String expected) throws Exception {
         try (RunningNotes bank = RunningNotes.start(
                 "bank", coordinator, enabled, where, more, "concordat.participant.initialize-schema=never")) {

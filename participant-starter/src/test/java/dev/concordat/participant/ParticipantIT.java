@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** A participant as its callers and its coordinators see it, over HTTP and a real database. */
+/** Tests a participant as its callers and coordinators see it, over HTTP and with a real database. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ParticipantIT {
 
@@ -68,7 +68,7 @@ class ParticipantIT {
     }
 
     @Test
-    void theCommitCallbackMakesTheWorkVisibleAndIsDoneAgainAndAgain() throws Exception {
+    void commitCallbackMakesTheWorkVisibleAndIsIdempotent() throws Exception {
         call("/write/a", "1");
 
         assertThat(order("commit", "1")).contains("\"result\":\"done\"");
@@ -103,13 +103,13 @@ class ParticipantIT {
     }
 
     @Test
-    void aCommitOfWhatWasNeverPreparedIsAHazard() throws Exception {
+    void commitOfAnUnpreparedBranchIsAHazard() throws Exception {
         assertThat(order("commit", "1")).contains("\"result\":\"hazard\"");
         assertThat(bank.fence()).isEmpty();
     }
 
     @Test
-    void aPreparedBranchThatSomebodyRolledBackByHandIsAHazard() throws Exception {
+    void commitOfAManuallyRolledBackBranchIsAHazard() throws Exception {
         call("/write/a", "1");
         bank.execute("rollback prepared '" + bank.prepared().get(0) + "'");
 
@@ -117,7 +117,7 @@ class ParticipantIT {
     }
 
     @Test
-    void aPreparedBranchThatSomebodyCommittedByHandIsDone() throws Exception {
+    void commitOfAManuallyCommittedBranchIsDone() throws Exception {
         call("/write/a", "1");
         bank.execute("commit prepared '" + bank.prepared().get(0) + "'");
 
@@ -126,7 +126,7 @@ class ParticipantIT {
     }
 
     @Test
-    void askedForItsVoteAPreparedBranchSaysSoAndAnUnknownOneIsRefusedForEver() throws Exception {
+    void preparedBranchVotesPreparedAndUnknownBranchStaysRefused() throws Exception {
         call("/write/a", "1");
 
         assertThat(order("prepare", "1")).contains("\"result\":\"prepared\"");
@@ -160,7 +160,7 @@ class ParticipantIT {
     }
 
     @Test
-    void aCallWithoutTransactionalWorkAnswersWithAnEmptyList() throws Exception {
+    void callWithoutTransactionalWorkReturnsAnEmptyList() throws Exception {
         assertThat(branches(call("/idle", "1"))).isEmpty();
     }
 
@@ -178,7 +178,7 @@ class ParticipantIT {
     }
 
     @Test
-    void errorsLeaveNothingAndSaySo() throws Exception {
+    void errorResponsesLeaveAndReportNoBranches() throws Exception {
         HttpResponse<String> refused = call("/write-then-fail/a", "1");
         HttpResponse<String> crashed = call("/write-then-crash/b", "2");
 
@@ -206,7 +206,7 @@ class ParticipantIT {
     }
 
     @Test
-    void aCallableTakesTheContextToItsThread() throws Exception {
+    void callablePropagatesTheContextToItsThread() throws Exception {
         HttpResponse<String> response = call("/callable/a", "1");
 
         assertThat(response.body()).isEqualTo("done");
@@ -228,7 +228,7 @@ class ParticipantIT {
     }
 
     @Test
-    void aSlowListenerKeepsNoOutcomeFromBeingCarriedOut() throws Exception {
+    void slowListenerDoesNotBlockPhaseTwo() throws Exception {
         CountDownLatch slow = new CountDownLatch(1);
         bank.bean(CommitListener.class).waitFor(slow);
         try {
@@ -256,7 +256,7 @@ class ParticipantIT {
     }
 
     @Test
-    void aMalformedHeaderIsAProblemAndNothingIsDone() throws Exception {
+    void malformedHeaderIsRejectedBeforeAnyWork() throws Exception {
         HttpResponse<String> response = http.send(
                 HttpRequest.newBuilder(URI.create(bank.url("/write/a")))
                         .header("Concordat-Transaction", "nonsense")
@@ -303,9 +303,9 @@ class ParticipantIT {
         return response.headers().firstValue("Concordat-Branches").orElse("no header");
     }
 
-    /** The address that a service registers does not name the path below which its controllers are. */
+    /** The URL that a service registers does not include the base path of its controllers. */
     @Test
-    void callbacksAreReachedWhereverTheControllersAre() throws Exception {
+    void callbacksAreReachableUnderAnyControllerBasePath() throws Exception {
         try (RunningNotes below = RunningNotes.start("below", coordinator, "spring.mvc.servlet.path=/api")) {
             HttpResponse<String> answer = post(below.url("/concordat/abort"), body("concordat", branch("1")));
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** What applications see of a global transaction. */
+/** Tests the public API of a global transaction. */
 class PublicFaceTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
@@ -50,7 +50,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void theTransactionOfAThreadIsSeenAndCanBeDoomed() {
+    void currentTransactionIsVisibleAndCanBeMarkedRollbackOnly() {
         GlobalTransaction transaction = GlobalTransactionContext.current().orElseThrow();
         assertThat(transaction.id()).isEqualTo(ID);
         assertThat(transaction.isRollbackOnly()).isFalse();
@@ -67,7 +67,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void toleranceEndsWithTheWork() {
+    void rollbackToleranceEndsWithTheWork() {
         assertThat(GlobalTransactionContext.toleratingRollback(
                         () -> LocalWorks.current().mayBeMissed()))
                 .isTrue();
@@ -75,7 +75,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void wrappedWorkIsInTheScopeAndLeavesItsThreadAsItWas() {
+    void wrappedWorkRunsInTheScopeAndRestoresItsThread() {
         Supplier<String> inside = GlobalTransactionContext.wrapSupplier(() -> {
             look();
             return "done";
@@ -91,7 +91,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void aWrappedExecutorRunsItsTasksInTheScopeOfWhoeverSubmitsThem() {
+    void wrappedExecutorRunsTasksInTheSubmittersScope() {
         List<Runnable> given = new ArrayList<>();
         Executor executor = GlobalTransactionContext.wrap((Executor) given::add);
 
@@ -104,7 +104,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void workOutsideIsDoneWithoutTheScopeWhichComesBack() throws Exception {
+    void outsideUnbindsTheScopeAndRestoresIt() throws Exception {
         GlobalTransactionContext.outside(this::look).run();
         Callable<String> call = GlobalTransactionContext.outside(() -> {
             look();
@@ -117,7 +117,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void workOutsideIsRefusedWhereItWouldBelongToALocalTransactionOfTheGlobalOne() {
+    void outsideIsRejectedWithinAnEnlistedLocalTransaction() {
         TransactionSynchronizationManager.setActualTransactionActive(true);
         Runnable work = GlobalTransactionContext.outside(this::look);
 
@@ -128,7 +128,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void aRefusalForWantOfRoomIsToldFromOthers() {
+    void overloadIsDistinguishedFromOtherRefusals() {
         assertThat(BranchRefusedException.overloaded(ID, "no slots", null).isOverload())
                 .isTrue();
         assertThat(new BranchRefusedException(ID, "too late", null).isOverload())
@@ -136,7 +136,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void anAbortSaysWhy() {
+    void abortExceptionReportsTheReason() {
         GlobalTransactionAbortedException brief =
                 new GlobalTransactionAbortedException(ID, "deadline-passed", null, null);
 
@@ -147,7 +147,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void anExceptionThatBothRulesNameAborts() {
+    void exceptionThatMatchesBothRulesAborts() {
         GlobalTransactionOptions options = new GlobalTransactionOptions(
                 null, null, Propagation.REQUIRED, List.of(IOException.class), List.of(IOException.class), false);
 
@@ -156,7 +156,7 @@ class PublicFaceTest {
     }
 
     @Test
-    void aBranchThatHasWaitedForItsTimeIsExpired() {
+    void branchExpiresAfterItsTimeout() {
         BranchKey key = new BranchKey(ID, new BranchId("1"));
 
         assertThat(new InDoubtBranch(key, Duration.ofSeconds(2), Duration.ofSeconds(1)).isExpired())

@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a participant does by itself: inquiries, leases, and examining its database. */
+/** Tests a participant's background work: inquiries, leases and database checks. */
 class RecoveryIT {
 
     private static final Duration BOUND = Duration.ofSeconds(20);
@@ -43,7 +43,7 @@ class RecoveryIT {
     }
 
     @Test
-    void aBranchInDoubtWaitsForAnAnswerAndIsThenFinishedEvenAfterARestart() throws Exception {
+    void inDoubtBranchWaitsForTheOutcomeAndFinishesAfterARestart() throws Exception {
         Database database = PostgresServer.shared().createDatabase();
         try (RunningNotes first = RunningNotes.start(database, "bank", coordinator)) {
             first.bean(Journeys.class).run(() -> first.bean(Notes.class).write("a"));
@@ -72,7 +72,7 @@ class RecoveryIT {
     }
 
     @Test
-    void aBranchThatHasWaitedLongerThanItsTimeoutSaysSo() throws Exception {
+    void inquiryMarksATimedOutBranchAsExpired() throws Exception {
         coordinator.behave(
                 request -> outcome(request, request.body().contains("\"expired\":true") ? "abort" : "pending"));
         try (RunningNotes bank = RunningNotes.start(
@@ -115,7 +115,7 @@ class RecoveryIT {
     }
 
     @Test
-    void anInstanceRegistersAndLeaves() {
+    void instanceRegistersAndDeregisters() {
         try (RunningNotes bank = RunningNotes.start(
                 "bank", coordinator, "concordat.participant.instance=one", "concordat.coordinator.token=secret")) {
             await().atMost(BOUND).until(() -> coordinator.requests().stream()
@@ -129,7 +129,7 @@ class RecoveryIT {
     }
 
     @Test
-    void withoutAnyCoordinatorTheApplicationStartsNevertheless() {
+    void applicationStartsWithoutAnyCoordinator() {
         coordinator.close();
         try (RunningNotes bank = RunningNotes.start("bank", coordinator)) {
             bank.bean(Notes.class).write("plain");
@@ -138,7 +138,7 @@ class RecoveryIT {
     }
 
     @Test
-    void aDatabaseWithoutAFenceTableStopsTheStartWithARemedy() {
+    void missingFenceTableFailsStartupWithARemedy() {
         assertThatThrownBy(
                         () -> RunningNotes.start("bank", coordinator, "concordat.participant.initialize-schema=never")
                                 .close())
@@ -151,7 +151,7 @@ class RecoveryIT {
     }
 
     @Test
-    void whenSlotsRunShortNewBranchesAreRefused() {
+    void rejectsNewBranchesWhenSlotsAreLow() {
         try (RunningNotes bank = RunningNotes.start("bank", coordinator, "concordat.participant.slot-reserve=100000")) {
             assertThatThrownBy(() -> bank.bean(Journeys.class)
                             .run(() -> bank.bean(Notes.class).write("a")))

@@ -33,7 +33,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 import org.springframework.web.context.request.ServletWebRequest;
 import org.springframework.web.context.request.WebRequest;
 
-/** Repositories of both kinds, unchanged, under their own transaction managers. */
+/** Tests unmodified JPA and Data JDBC repositories under their own transaction managers. */
 class RepositoriesIT {
 
     private static final String WITHOUT_JPA =
@@ -41,7 +41,7 @@ class RepositoriesIT {
                     + "org.springframework.boot.data.jpa.autoconfigure.DataJpaRepositoriesAutoConfiguration,"
                     + RunningNotes.RESILIENCE4J;
 
-    /** One application for all tests of a kind. */
+    /** Shares one application among the tests of one repository type. */
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     abstract static class Repositories {
 
@@ -102,9 +102,9 @@ class RepositoriesIT {
             assertThat(app.query("select text from letter")).isEmpty();
         }
 
-        /** Its EntityManager lives as long as the request, and what it manages is written with all columns. */
+        /** The EntityManager lives as long as the request, and writes all columns of the entities that it manages. */
         @Test
-        void whatWasAbortedIsNotWrittenByLaterWorkOfTheSameRequest() {
+        void abortedChangesAreNotWrittenLaterInTheSameRequest() {
             Letters letters = app.bean(Letters.class);
             letters.save(new Letter(1, "before"));
             TransactionTemplate local = app.bean(TransactionTemplate.class);
@@ -174,7 +174,7 @@ class RepositoriesIT {
         }
 
         @Test
-        void thePoolStaysWhatItWas() {
+        void poolCanBeUnwrappedAndLeaksNoConnections() {
             DataSource dataSource = app.bean(DataSource.class);
 
             assertThat(dataSource).isInstanceOf(EnlistingDataSource.class);

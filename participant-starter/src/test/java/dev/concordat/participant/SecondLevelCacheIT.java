@@ -22,7 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Hibernate's second-level cache holds nothing of a branch before its outcome, and nothing else after it. */
+/**
+ * Tests that Hibernate's second-level cache holds no data of a branch before its outcome, and no stale data afterwards.
+ */
 class SecondLevelCacheIT {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -95,7 +97,7 @@ class SecondLevelCacheIT {
     }
 
     @Test
-    void whatIsPreparedIsReadByNobodyAndAfterAnAbortNeitherIsItsGhost() throws Exception {
+    void preparedChangesAreInvisibleAndLeaveNoTraceAfterAnAbort() throws Exception {
         isThereAndCached();
 
         write(1, "new");
@@ -106,7 +108,7 @@ class SecondLevelCacheIT {
     }
 
     @Test
-    void whatWasReadBeforeTheCommitDoesNotOutliveIt() throws Exception {
+    void valueReadBeforeTheCommitIsNotServedAfterIt() throws Exception {
         isThereAndCached();
 
         write(1, "new");
@@ -117,7 +119,7 @@ class SecondLevelCacheIT {
     }
 
     @Test
-    void whatIsNewIsThereOnceItIsCommitted() throws Exception {
+    void newEntityIsVisibleAfterTheCommit() throws Exception {
         write(1, "new");
         assertThat(text(1)).isEqualTo("none");
         order("commit");
@@ -126,7 +128,7 @@ class SecondLevelCacheIT {
     }
 
     @Test
-    void outsideOfAGlobalTransactionTheCacheIsAsItWas() {
+    void cacheIsUnaffectedOutsideAGlobalTransaction() {
         isThereAndCached();
         TransactionTemplate local = app.bean(TransactionTemplate.class);
 

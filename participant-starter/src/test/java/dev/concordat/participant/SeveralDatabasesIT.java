@@ -44,7 +44,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** One service, many databases on two servers: each is a resource of its own. */
+/** Tests one service with many databases on two servers. Each database is a separate resource. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SeveralDatabasesIT {
 
@@ -95,7 +95,7 @@ class SeveralDatabasesIT {
         coordinator.reset();
     }
 
-    /** The carried list of a global transaction, as name and vote. */
+    /** Returns the branch list of a global transaction, as names and votes. */
     private static List<String> inScope(TransactionId transaction, BranchRegistry book, Runnable work) {
         BranchScope.Binding binding =
                 new BranchScope(transaction, book, Duration.ofSeconds(60), System::nanoTime).bind();
@@ -120,7 +120,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void bothDatabasesOfAServiceTakePartUnderNamesOfTheirOwn() throws Exception {
+    void bothDatabasesParticipateUnderTheirOwnBranchNames() throws Exception {
         TransactionId t = transaction();
 
         List<String> branches = inScope(t, called("1"), () -> {
@@ -143,7 +143,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aRollbackUndoesBoth() throws Exception {
+    void rollbackUndoesBothDatabases() throws Exception {
         GlobalTransactionTemplate global = shop.bean(GlobalTransactionTemplate.class);
 
         assertThatThrownBy(() -> global.execute(transaction -> {
@@ -174,7 +174,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aLocalTransactionInsideOneOfAnotherDatabaseIsABranchAndNotIndependent() throws Exception {
+    void nestedLocalTransactionInAnotherDatabaseIsABranch() throws Exception {
         TransactionId t = transaction();
 
         List<String> branches =
@@ -201,7 +201,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aRequestThatComesTwiceAndIsRoutedDifferentlyIsTwoBranchesOfWhichOneIsListed() throws Exception {
+    void duplicateRequestRoutedElsewhereIsASeparateBranch() throws Exception {
         Tenants tenants = tenants();
         TransactionId t = transaction();
         tenants.is("north");
@@ -218,7 +218,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void workThatComesAfterTheAbortOfTheNameThatTheCallerGaveOutIsRefused() {
+    void rejectsWorkAfterAnAbortOfTheCallerAssignedName() {
         TransactionId t = transaction();
         assertThat(shop.order("abort", t.value(), "6")).contains("\"done\"");
 
@@ -229,7 +229,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aTargetThatIsMadeWhileTheServiceRunsIsRefusedWithARemedy() {
+    void targetCreatedAtRunTimeIsRejectedWithARemedy() {
         Tenants tenants = tenants();
         Database unknown = PostgresServer.shared().createDatabase();
         execute(unknown, "create table note (text text)");
@@ -249,7 +249,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aRoleWhoseBranchesPhaseTwoMayNotFinishIsRefused() {
+    void rejectsARoleWhoseBranchesPhaseTwoCannotFinish() {
         Tenants tenants = tenants();
         Database rotating = database("rotating");
         tenants.isOnTheFly(new DriverManagerDataSource(rotating.url(), "login_three", ""));
@@ -264,7 +264,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void lazyWrappedAndLateOnesTakePartOnce() throws Exception {
+    void lazyWrappedAndLateDataSourcesAreEnlistedOnce() throws Exception {
         for (String name : List.of("lazyOrders", "lazyEast", "wrapped", "late")) {
             TransactionId t = transaction();
 
@@ -281,7 +281,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aPoolThatIsMadeAnewTakesThePlaceOfTheOldOne() throws Exception {
+    void recreatedPoolReplacesTheOldOne() throws Exception {
         TransactionId t = transaction();
         List<String> before = inScope(t, called("1"), () -> shop.write("refreshed", "before"));
         HikariDataSource old = shop.dataSource("refreshed").unwrap(HikariDataSource.class);
@@ -299,7 +299,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void whatIsExcludedByNameIsLeftAlone() {
+    void excludedDataSourceIsNotEnlisted() {
         List<String> branches = inScope(transaction(), called("1"), () -> shop.write("archive", "at once"));
 
         assertThat(branches).isEmpty();
@@ -309,7 +309,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void aBranchWithoutADatabaseInItsNameIsLookedForInAll() throws Exception {
+    void untaggedBranchIsSearchedInAllDatabases() throws Exception {
         TransactionId t = transaction();
         String gid = "concordat:concordat:" + t + ":3:shop:60000";
         execute(
@@ -333,7 +333,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void phaseTwoWorksAsTheRoleThatThePoolSetsAndWithTheCredentialsThatItHasNow() throws Exception {
+    void phaseTwoUsesThePoolsRoleAndCurrentCredentials() throws Exception {
         TransactionId t = transaction();
         List<String> branches = inScope(t, called("1"), () -> shop.write("rotating", "rotated"));
         assertThat(prepared("rotating", t)).hasSize(1);
@@ -348,9 +348,9 @@ class SeveralDatabasesIT {
         assertThat(query(second("rotating"), "select text from note")).contains("rotated");
     }
 
-    /** Neither role is a member of the other, as secrets managers make them. */
+    /** Neither role is a member of the other, as is the case when a secrets manager creates them. */
     @Test
-    void aLoginThatIsRotatedIsFollowedAndWhatTheFormerOnePreparesIsFinishedOrReported() throws Exception {
+    void followsARotatedLoginAndFinishesOrReportsOlderBranches() throws Exception {
         TransactionId t = transaction();
         HikariDataSource pool = shop.dataSource("renamed").unwrap(HikariDataSource.class);
         List<String> before = inScope(t, called("1"), () -> shop.write("renamed", "as one"));
@@ -382,7 +382,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void oneOutOfReachHoldsUpNoOtherAndNothingIsConcludedWithoutIt() throws Exception {
+    void unreachableDatabaseBlocksNoOtherAndDefersFinalResults() throws Exception {
         TransactionId t = transaction();
         List<String> branches = inScope(t, called("1"), () -> {
             shop.write("orders", "reached");
@@ -402,7 +402,7 @@ class SeveralDatabasesIT {
         }
         await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), branches.get(1)))
                 .contains("\"done\""));
-        // Once each of the databases of that server has been looked at again.
+        // This succeeds once each database of that server has been checked again.
         await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("commit", t.value(), "7"))
                 .contains("\"hazard\""));
         await().atMost(BOUND).untilAsserted(() -> assertThat(shop.order("abort", t.value(), "8"))
@@ -411,7 +411,7 @@ class SeveralDatabasesIT {
     }
 
     @Test
-    void afterARestartTheBranchesOfAllDatabasesAreAskedAboutAndFinished() throws Exception {
+    void restartRecoversTheBranchesOfAllDatabases() throws Exception {
         TransactionId t = transaction();
         inScope(t, called("1"), () -> {
             shop.write("orders", "asked-orders");

@@ -22,15 +22,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * More callers than the web server has threads want slots, and there is none. The only calls that can free some come to the same web
- * server, and find a thread.
+ * Tests a service with no free slot and more waiting callers than web server threads. The only requests that can free
+ * slots arrive at the same web server, and must still get a thread.
  */
 class SlotQueueIT {
 
     private static final int THREADS = 8;
     private static final int CALLERS = 2 * THREADS;
 
-    /** Of four slots the first branches of transactions get three. */
+    /** First branches of transactions get three of the four slots. */
     private static final int SLOTS = 4;
 
     private static final int USED = 3;
@@ -38,7 +38,7 @@ class SlotQueueIT {
     private final HttpClient http = HttpClient.newHttpClient();
 
     @Test
-    void phaseTwoGetsInWhileOthersWaitForWhatItFrees() throws Exception {
+    void phaseTwoIsServedWhileCallsWaitForSlots() throws Exception {
         try (LocalPostgres server = LocalPostgres.start();
                 StubCoordinator coordinator = new StubCoordinator()) {
             try (Connection connection = server.admin().connect();

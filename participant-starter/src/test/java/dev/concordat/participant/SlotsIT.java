@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /**
- * A server whose only slot for prepared transactions is taken, by another database, after anybody has looked: PREPARE itself
- * fails, and whoever comes next is refused before any work.
+ * Tests a server whose only slot for prepared transactions is taken by another database after the last check. PREPARE
+ * itself fails, and the next call is rejected before it does any work.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SlotsIT {
@@ -83,7 +83,7 @@ class SlotsIT {
         return call(path, "\"" + T + "\";timeout=20000;branch=\"1\"");
     }
 
-    /** In a transaction that stays open between its calls. */
+    /** Calls the service in a conversation, which keeps the transaction open between calls. */
     private HttpResponse<String> converse(String path) throws Exception {
         calls++;
         return call(path, "\"" + HELD + "\";timeout=60000;prepare=on-request;branch=\"" + calls + "\"");
@@ -98,7 +98,7 @@ class SlotsIT {
     }
 
     @Test
-    void aPrepareThatFindsNoSlotIsOverloadedAndSparesTheNextCallItsWork() throws Exception {
+    void prepareWithoutASlotReportsOverloadAndNextCallFailsFast() throws Exception {
         assertThat(first.statusCode()).isEqualTo(503);
         assertThat(first.body())
                 .contains("urn:concordat:problem:overloaded")
@@ -108,12 +108,12 @@ class SlotsIT {
     }
 
     @Test
-    void aCallThatGoesOnInWhatIsHeldOpenNeedsNoSlot() throws Exception {
+    void callThatJoinsAHeldTransactionNeedsNoSlot() throws Exception {
         assertThat(converse("/write/after").statusCode()).isEqualTo(200);
     }
 
     @Test
-    void aCallThatFindsNoSlotIsOverloadedWhateverTheApplicationMakesOfExceptions() throws Exception {
+    void missingSlotReportsOverloadDespiteExceptionHandlers() throws Exception {
         HttpResponse<String> answer = call("/write/a");
 
         assertThat(answer.statusCode()).isEqualTo(503);
@@ -128,7 +128,7 @@ class SlotsIT {
     }
 
     @Test
-    void theInitiatorIsToldTheRemedyAmongTheCauses() {
+    void initiatorsExceptionHasTheRemedyAmongItsCauses() {
         assertRefused(catchThrowable(
                 () -> bank.bean(Journeys.class).run(() -> bank.bean(Notes.class).write("a"))));
         assertRefused(catchThrowable(() ->

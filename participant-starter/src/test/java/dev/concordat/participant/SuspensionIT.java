@@ -30,8 +30,8 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 
 /**
- * Which local transaction is the branch, where connections come with auto-commit off, so that nothing but Spring's word
- * tells one from the other.
+ * Tests which local transaction becomes the branch when connections have auto-commit off, so that only Spring's
+ * transaction state distinguishes them.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SuspensionIT {
@@ -78,7 +78,7 @@ class SuspensionIT {
     }
 
     @Test
-    void anInnerTransactionThatWritesBeforeTheOuterOneIsIndependentNevertheless() throws Exception {
+    void innerTransactionIsIndependentEvenIfItWritesFirst() throws Exception {
         journeys.run(() -> outer.executeWithoutResult(status -> {
             notes.audit("audit");
             notes.write("trip");
@@ -89,7 +89,7 @@ class SuspensionIT {
     }
 
     @Test
-    void itsRowStaysWhenTheOuterOneFails() {
+    void innerTransactionsRowSurvivesAFailureOfTheOuterOne() {
         assertThatThrownBy(() -> journeys.run(() -> outer.executeWithoutResult(status -> {
                     notes.audit("audit");
                     notes.write("trip");
@@ -102,7 +102,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aNewTransactionStaysThoughItSetsNoneAsideAndTheGlobalOneFails() {
+    void requiresNewSurvivesTheAbortEvenWithNothingToSuspend() {
         assertThatThrownBy(() -> journeys.run(() -> {
                     notes.write("trip");
                     notes.audit("audit");
@@ -115,7 +115,7 @@ class SuspensionIT {
     }
 
     @Test
-    void whatJoinsANewTransactionIsIndependentWithIt() throws Exception {
+    void workThatJoinsRequiresNewIsAlsoIndependent() throws Exception {
         journeys.run(() -> notes.auditBy(() -> notes.write("audit")));
 
         assertThat(app.notes()).containsExactly("audit");
@@ -123,7 +123,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aNewTransactionOfTheMethodThatBeginsTheGlobalOneIsABranch() throws Exception {
+    void requiresNewOnTheInitiatingMethodIsABranch() throws Exception {
         journeys.runInBothNew(() -> notes.write("trip"));
 
         assertThat(app.notes()).isEmpty();
@@ -131,7 +131,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aNewTransactionOfATemplateIsABranchUnlessItIsKeptOutside() throws Exception {
+    void requiresNewOfATemplateIsABranchUnlessRunOutside() throws Exception {
         journeys.run(() -> {
             requiresNew.executeWithoutResult(status -> notes.writeWithoutTransaction("branch"));
             GlobalTransactionContext.outside(
@@ -144,7 +144,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aLockThatIsARowIsThereForEverybodyAtOnce() throws Exception {
+    void rowBasedLockIsVisibleImmediately() throws Exception {
         DefaultLockRepository rows = new DefaultLockRepository(app.bean(DataSource.class));
         rows.setTransactionManager(Objects.requireNonNull(outer.getTransactionManager()));
         rows.afterPropertiesSet();
@@ -162,7 +162,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aNewTransactionOfACallbackAfterTheCommitIsABranch() throws Exception {
+    void requiresNewInAnAfterCommitCallbackIsABranch() throws Exception {
         journeys.run(() -> outer.executeWithoutResult(status -> {
             notes.read();
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
@@ -183,7 +183,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aTransactionMadeByHandBesideTheBranchIsABranchOfItsOwn() throws Exception {
+    void manualTransactionAlongsideABranchIsASeparateBranch() throws Exception {
         journeys.run(() -> outer.executeWithoutResult(status -> {
             notes.write("spring");
             byHand("hand");
@@ -204,7 +204,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aReadOutsideOfAnyLocalTransactionIsMissedByNobody() throws Exception {
+    void readOutsideALocalTransactionDoesNotAbort() throws Exception {
         journeys.run(() -> {
             notes.write("trip");
             notes.read();
@@ -215,7 +215,7 @@ class SuspensionIT {
     }
 
     @Test
-    void aWriteThatNobodyCommitsIsMissed() {
+    void uncommittedWriteAbortsTheTransaction() {
         assertThatThrownBy(() -> journeys.run(() -> {
                     notes.write("trip");
                     notes.writeWithoutTransaction("lost");
@@ -226,7 +226,7 @@ class SuspensionIT {
     }
 
     @Test
-    void inAConversationSuchAReadIsMissedByNobodyToo() {
+    void readOutsideALocalTransactionDoesNotAbortAConversation() {
         journeys.inConversation(() -> {
             notes.read();
             notes.write("trip");
@@ -238,7 +238,7 @@ class SuspensionIT {
     }
 
     @Test
-    void numbersThatHibernateDrawsFromATableStayOutside() throws Exception {
+    void hibernateTableGeneratorStaysOutsideTheTransaction() throws Exception {
         journeys.run(() -> outer.executeWithoutResult(status -> {
             app.bean(Parcels.class).save(new Parcel("one"));
             app.bean(Parcels.class).save(new Parcel("two"));
@@ -250,7 +250,7 @@ class SuspensionIT {
     }
 
     @Test
-    void savingTwiceWithoutALocalTransactionAroundIsToldAsSuch() {
+    void savingTwiceWithoutALocalTransactionIsExplained() {
         Parcels parcels = app.bean(Parcels.class);
         assertThatThrownBy(() -> journeys.run(() -> {
                     Parcel saved = parcels.save(new Parcel("first"));
@@ -265,7 +265,7 @@ class SuspensionIT {
     }
 
     @Test
-    void changingTwiceWithoutALocalTransactionAroundIsToldAsSuch() {
+    void updatingTwiceWithoutALocalTransactionIsExplained() {
         Parcels parcels = app.bean(Parcels.class);
         AtomicReference<Parcel> stored = new AtomicReference<>(parcels.save(new Parcel("first")));
         assertThatThrownBy(() -> journeys.run(() -> {
@@ -280,7 +280,7 @@ class SuspensionIT {
     }
 
     @Test
-    void whatCannotBePreparedIsExplainedThroughJpaToo() {
+    void unpreparableWorkIsExplainedThroughJpa() {
         assertThatThrownBy(() -> journeys.run(() -> outer.executeWithoutResult(status -> {
                     notes.write("x");
                     notes.tell();

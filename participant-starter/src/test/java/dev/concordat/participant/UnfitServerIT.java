@@ -13,11 +13,11 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 
-/** PostgreSQL as it is installed: without slots for prepared transactions. */
+/** Tests PostgreSQL with its default settings, which allow no prepared transactions. */
 class UnfitServerIT {
 
     @Test
-    void aServerWithoutSlotsStopsTheStartAndSaysWhatToSet() throws SQLException {
+    void serverWithoutSlotsFailsStartupAndNamesTheSetting() throws SQLException {
         try (LocalPostgres server = LocalPostgres.start();
                 StubCoordinator coordinator = new StubCoordinator()) {
             Database database = server.createDatabase();

@@ -18,7 +18,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Writes of a participant outside of any global transaction: seen, or refused by the server. */
+/** Tests a participant's writes outside any global transaction, which are either logged or rejected by the server. */
 @ExtendWith(OutputCaptureExtension.class)
 class WritesOutsideIT {
 
@@ -37,7 +37,7 @@ class WritesOutsideIT {
     }
 
     @Test
-    void eachLineThatWritesOutsideIsNamedOnceAndTheStartIsNone(CapturedOutput output) throws Exception {
+    void eachWritingCallSiteIsLoggedOnceExceptDuringStartup(CapturedOutput output) throws Exception {
         try (RunningNotes app = RunningNotes.start("app", coordinator, "logging.level.dev.concordat=info")) {
             Notes notes = app.bean(Notes.class);
             TransactionTemplate local = app.bean(TransactionTemplate.class);
@@ -72,7 +72,7 @@ class WritesOutsideIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"true", "false"})
-    void whereTheyAreRefusedTheServerRefusesThemAndTheMessageSaysWhatToDo(String autoCommit) throws Exception {
+    void serverRejectsOutsideWritesWhenConfiguredWithARemedy(String autoCommit) throws Exception {
         try (RunningNotes app = RunningNotes.start(
                 "app",
                 coordinator,

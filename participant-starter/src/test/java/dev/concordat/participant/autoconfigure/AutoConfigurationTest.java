@@ -76,7 +76,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void disabledItLeavesNothingBehind() {
+    void disabledStarterRegistersNothing() {
         configured.withPropertyValues("concordat.enabled=false").run(context -> assertThat(
                         context.getBeanDefinitionNames())
                 .noneMatch(name -> name.contains("oncordat") || name.contains("lobalTransaction")));
@@ -94,7 +94,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void itYieldsToTheApplicationsBeans() {
+    void backsOffForTheApplicationsBeans() {
         GlobalTransactionTemplate mine = new GlobalTransactionTemplate() {
             @Override
             public <T extends @Nullable Object, E extends Throwable> T execute(
@@ -110,21 +110,21 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void withoutACoordinatorTheStartFailsAndNamesTheProperty() {
+    void missingCoordinatorFailsStartupAndNamesTheProperty() {
         runner.withPropertyValues("spring.application.name=trip")
                 .run(context -> assertThat(analysis(context.getStartupFailure()).getAction())
                         .contains("concordat.coordinator.urls"));
     }
 
     @Test
-    void withoutANameTheStartFailsAndNamesTheProperty() {
+    void missingNameFailsStartupAndNamesTheProperty() {
         runner.withPropertyValues("concordat.coordinator.urls=" + ClosedPort.URL)
                 .run(context -> assertThat(analysis(context.getStartupFailure()).getAction())
                         .contains("concordat.participant.name"));
     }
 
     @Test
-    void anImpossibleNameOrClusterOrAddressIsExplained() {
+    void invalidNameClusterOrUrlIsExplained() {
         configured.withPropertyValues("concordat.participant.name=Bank A").run(context -> assertThat(
                         analysis(context.getStartupFailure()).getDescription())
                 .contains("Bank A"));
@@ -137,7 +137,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void theOnlyDataSourceThatTakesPartMustBeThere() {
+    void configuredDataSourceMustExist() {
         configured
                 .withBean("first", DataSource.class, DriverManagerDataSource::new)
                 .withPropertyValues("concordat.participant.data-source=third")
@@ -146,7 +146,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void everyDataSourceIsTakenInUnlessItIsExcludedByName() {
+    void everyDataSourceIsEnlistedUnlessExcluded() {
         configured
                 .withBean("first", DataSource.class, AutoConfigurationTest::outOfReach)
                 .withBean("second", DataSource.class, AutoConfigurationTest::outOfReach)
@@ -172,7 +172,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aDatabaseThatCanNeitherTakePartNorIsExcludedStopsTheStart() {
+    void unsupportedDatabaseFailsStartupUnlessExcluded() {
         configured
                 .withBean("foreign", DataSource.class, AutoConfigurationTest::foreign)
                 .run(context -> {
@@ -207,7 +207,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aDataSourceThatIsMadeByHandInsideOfAnotherBeanStopsTheStart() {
+    void dataSourceCreatedInsideAnotherBeanFailsStartup() {
         configured.withBean("reports", Reports.class, Reports::new).run(context -> {
             assertThat(analysis(context.getStartupFailure()).getDescription()).contains("'reports'");
             assertThat(analysis(context.getStartupFailure()).getAction())
@@ -219,7 +219,7 @@ class AutoConfigurationTest {
                 .run(context -> assertThat(context).hasNotFailed());
     }
 
-    /** As an application may have it. */
+    /** An application bean that creates its own DataSource. */
     static class Reports {
         private final JdbcClient jdbc = JdbcClient.create(outOfReachPool());
 
@@ -238,7 +238,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aTemplateOfWhatADataSourceBeanWrapsStopsTheStart() {
+    void templateOnAnUnwrappedDataSourceFailsStartup() {
         DataSource pool = foreign();
         configured
                 .withPropertyValues("concordat.participant.excluded-data-sources=mine")
@@ -257,7 +257,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void anEntityManagerFactoryOfWhatADataSourceBeanWrapsStopsTheStart() {
+    void entityManagerFactoryOnAnUnwrappedDataSourceFailsStartup() {
         configured
                 .withBean("orders", DataSource.class, AutoConfigurationTest::outOfReach)
                 .withBean("entities", LocalContainerEntityManagerFactoryBean.class, AutoConfigurationTest::entities)
@@ -277,7 +277,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aDataSourceThatWasMadeBeforeItCouldBeWrappedStopsTheStart() {
+    void dataSourceCreatedTooEarlyToWrapFailsStartup() {
         configured
                 .withBean("early", DataSource.class, AutoConfigurationTest::foreign)
                 .withUserConfiguration(GreedyConfiguration.class)
@@ -295,7 +295,7 @@ class AutoConfigurationTest {
         }
     }
 
-    /** Is made before post-processors of a lower order, and what it needs with it. */
+    /** A post-processor that is created, along with its dependencies, before those of lower precedence. */
     static class Greedy implements BeanPostProcessor, PriorityOrdered {
 
         final DataSource needed;
@@ -311,7 +311,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void aConfigurationThatIsNoProxyIsNotAskedToMakeAnotherOne() {
+    void beanMethodOfALiteConfigurationIsNotInvokedAgain() {
         configured.withUserConfiguration(LiteConfiguration.class).run(context -> assertThat(context)
                 .hasNotFailed());
     }
@@ -335,7 +335,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void whoIsNotCandidateForInjectionTakesPartToo() {
+    void dataSourceThatIsNoAutowireCandidateParticipates() {
         configured
                 .withBean("only", DataSource.class, AutoConfigurationTest::outOfReach, definition -> {
                     ((AbstractBeanDefinition) definition).setDefaultCandidate(false);
@@ -344,7 +344,7 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void thereIsOneClientForAllCoordinators() {
+    void oneClientServesAllCoordinators() {
         configured.run(context -> assertThat(context).hasSingleBean(CoordinatorClient.class));
     }
 

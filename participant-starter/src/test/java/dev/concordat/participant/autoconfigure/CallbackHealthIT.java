@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
-/** A running service whose coordinator does not support polling, and whose callbacks fail. */
+/** Tests the health of a running service whose coordinator does not support polling and whose callbacks fail. */
 class CallbackHealthIT {
 
     private static final Duration BOUND = Duration.ofSeconds(60);

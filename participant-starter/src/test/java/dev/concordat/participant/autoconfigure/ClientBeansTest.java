@@ -46,7 +46,7 @@ import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.WebClient;
 
-/** Client beans propagate the transaction however they were created. */
+/** Tests that client beans propagate the transaction however they were created. */
 class ClientBeansTest {
 
     private static final String SERVICE = "http://hotels/rooms";

@@ -30,7 +30,7 @@ import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 
-/** Which clients join, by what is on the class path. */
+/** Tests which HTTP clients propagate the transaction, depending on the class path. */
 class ClientsAutoConfigurationTest {
 
     private static final AutoConfigurations OURS = AutoConfigurations.of(
@@ -47,7 +47,7 @@ class ClientsAutoConfigurationTest {
             .withConfiguration(OURS);
 
     @Test
-    void everyClientThatIsThereJoins() {
+    void everyAvailableClientPropagatesTheTransaction() {
         runner.run(context -> assertThat(context)
                 .hasNotFailed()
                 .hasSingleBean(OutgoingCalls.class)
@@ -58,7 +58,7 @@ class ClientsAutoConfigurationTest {
     }
 
     @Test
-    void whatBootsBuildersMakeDoesNotFollowRedirectsUnseen() {
+    void clientsFromBootsBuildersDoNotFollowRedirectsSilently() {
         runner.run(context -> {
             assertThat(context.getBean(ClientHttpRequestFactoryBuilder.class).build())
                     .isInstanceOf(NonRedirectingRequestFactory.class);
@@ -68,7 +68,7 @@ class ClientsAutoConfigurationTest {
     }
 
     @Test
-    void customizersReachEachClientThatIsMade() {
+    void customizersApplyToEveryCreatedClient() {
         runner.run(context -> {
             List<Object> seen = new ArrayList<>();
             ClientHttpRequestFactoryBuilder<?> factories = context.getBean(ClientHttpRequestFactoryBuilder.class);
@@ -96,7 +96,7 @@ class ClientsAutoConfigurationTest {
     }
 
     @Test
-    void noneIsNeeded() {
+    void noClientLibraryIsRequired() {
         runner.withClassLoader(
                         new FilteredClassLoader(WebClient.class, Mono.class, Capability.class, ExecChainHandler.class))
                 .run(context -> assertThat(context)
@@ -108,7 +108,7 @@ class ClientsAutoConfigurationTest {
     }
 
     @Test
-    void aReactiveServerSaysThatItTakesNoPart() {
+    void reactiveServerReportsThatItDoesNotParticipate() {
         new ReactiveWebApplicationContextRunner()
                 .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + ClosedPort.URL)
                 .withConfiguration(OURS)
@@ -116,7 +116,7 @@ class ClientsAutoConfigurationTest {
     }
 
     @Test
-    void whatIsSwitchedOffDoesNothing() {
+    void disabledStarterConfiguresNoClients() {
         runner.withPropertyValues("concordat.enabled=false").run(context -> {
             assertThat(context).doesNotHaveBean(BranchPropagationFilter.class).doesNotHaveBean(OutgoingCalls.class);
             assertThat(context.getBean(ClientHttpRequestFactoryBuilder.class).build())

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
-/** What is wrong with a database is this instance's fault, what waits in it is not. */
+/** Tests the health indicator. A database problem makes this instance unhealthy; waiting branches do not. */
 class ConcordatHealthIndicatorTest {
 
     private final BranchAdmission admission = mock();
@@ -41,7 +41,7 @@ class ConcordatHealthIndicatorTest {
     }
 
     @Test
-    void branchesThatWaitAreShownAndNoFault() {
+    void waitingBranchesAreShownWithoutAffectingTheStatus() {
         when(admission.examined(orders)).thenReturn(vitals(10));
         when(admission.admits(orders)).thenReturn(true);
 
@@ -61,7 +61,7 @@ class ConcordatHealthIndicatorTest {
     }
 
     @Test
-    void whatThisServiceMayNotFinishIsNamed() {
+    void reportsBranchesThatThisServiceMayNotFinish() {
         when(admission.examined(orders)).thenReturn(vitals(10));
         when(orders.database().mayWait()).thenReturn(true);
         when(orders.database().unfinishable()).thenReturn(List.of("gid: prepared, owner x"));
@@ -70,7 +70,7 @@ class ConcordatHealthIndicatorTest {
     }
 
     @Test
-    void eachDatabaseIsShownByItsNameAndOneThatIsUnfitIsEnough() {
+    void showsEachDatabaseAndIsDownIfAnyIsUnfit() {
         when(admission.examined(orders)).thenReturn(vitals(10));
         when(admission.examined(stock)).thenReturn(vitals(0));
 
@@ -82,7 +82,7 @@ class ConcordatHealthIndicatorTest {
     }
 
     @Test
-    void oneThatCannotBeExaminedIsNamed() {
+    void reportsADatabaseThatCannotBeChecked() {
         when(admission.examined(orders)).thenThrow(new IllegalStateException("gone"));
 
         Health health = health(orders);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 
-/** Certificates change while the service runs. */
+/** Tests SSL bundles whose certificates change while the service runs. */
 class CoordinatorBundleTest {
 
     private final DefaultSslBundleRegistry bundles = new DefaultSslBundleRegistry();
@@ -29,7 +29,7 @@ class CoordinatorBundleTest {
     }
 
     @Test
-    void aChangedBundleIsFollowedUnlessItCannotBeUsed() {
+    void reloadsAChangedBundleUnlessItIsUnusable() {
         SSLContext first = mock();
         SSLContext second = mock();
         bundles.registerBundle("mine", of(first));
@@ -43,7 +43,7 @@ class CoordinatorBundleTest {
     }
 
     @Test
-    void oneThatIsNotThereIsNamed() {
+    void missingBundleIsReported() {
         assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("there is no SSL bundle");
@@ -53,7 +53,7 @@ class CoordinatorBundleTest {
     }
 
     @Test
-    void oneThatCannotBeReadIsExplained() {
+    void unreadableBundleIsExplained() {
         bundles.registerBundle("mine", unreadable());
 
         assertThatThrownBy(() -> CoordinatorBundle.open(bundles, "mine"))

@@ -18,7 +18,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
 import org.springframework.util.ClassUtils;
 
-/** With {@code concordat.enabled=false} nothing calls the starter. */
+/** Tests that nothing calls the starter with {@code concordat.enabled=false}. */
 class DisabledTest {
 
     @Test

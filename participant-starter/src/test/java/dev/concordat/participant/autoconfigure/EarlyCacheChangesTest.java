@@ -22,7 +22,7 @@ import org.springframework.cache.concurrent.ConcurrentMapCacheManager;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Which methods are said to change a cache before the decision. */
+/** Tests which methods are reported as changing a cache before the decision. */
 @ExtendWith(OutputCaptureExtension.class)
 class EarlyCacheChangesTest {
 
@@ -32,7 +32,7 @@ class EarlyCacheChangesTest {
             .withConfiguration(AutoConfigurations.of(CachingAutoConfiguration.class))
             .withBean(Accounts.class);
 
-    /** As a user writes it. */
+    /** A typical application bean. */
     static class Accounts {
 
         @Cacheable("accounts")
@@ -71,7 +71,7 @@ class EarlyCacheChangesTest {
     }
 
     @Test
-    void whatEvictsOrPutsInAGlobalTransactionIsNamedOnce(CapturedOutput output) {
+    void cacheEvictOrPutInAGlobalTransactionIsReportedOnce(CapturedOutput output) {
         application.withUserConfiguration(Caches.class).run(context -> {
             Accounts accounts = context.getBean(Accounts.class);
             accounts.debit("outside");
@@ -90,7 +90,7 @@ class EarlyCacheChangesTest {
     }
 
     @Test
-    void whereNoCacheIsEnabledNothingIsAdded() {
+    void addsNothingWhenCachingIsDisabled() {
         application.run(context -> assertThat(context).doesNotHaveBean("concordatEarlyCacheChanges"));
     }
 }

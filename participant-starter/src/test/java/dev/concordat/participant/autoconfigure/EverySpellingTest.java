@@ -28,7 +28,10 @@ import org.springframework.util.ClassUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Every property of the starter, in every spelling, is either read by the binder or reported, and never both. */
+/**
+ * Checks that every property of the starter, in every spelling, is either read by the binder or reported, and never
+ * both.
+ */
 class EverySpellingTest {
 
     private final JsonNode metadata =

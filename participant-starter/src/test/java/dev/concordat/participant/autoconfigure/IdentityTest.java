@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** As whom an instance is known. */
+/** Tests the participant and instance names of a service. */
 class IdentityTest {
 
     private static ConcordatProperties properties(Map<String, String> settings) {
@@ -22,7 +22,7 @@ class IdentityTest {
     }
 
     @Test
-    void theApplicationsNameIsTheUsualOne() {
+    void participantNameDefaultsToTheApplicationName() {
         Identity usual = Identity.of(properties(Map.of()), "shop");
 
         assertThat(usual.participant()).hasToString("shop");
@@ -31,7 +31,7 @@ class IdentityTest {
     }
 
     @Test
-    void anInstanceWithoutANameHasAnotherOneInEachLife() {
+    void unnamedInstanceGetsANewNameInEachProcess() {
         Identity first = Identity.of(properties(Map.of()), "shop");
         Identity second = Identity.of(properties(Map.of()), "shop");
 
@@ -39,7 +39,7 @@ class IdentityTest {
     }
 
     @Test
-    void oneThatKeepsItsNameIsToldFromItsFormerLives() {
+    void namedInstanceIsDistinguishedFromItsEarlierProcesses() {
         Identity identity = of("concordat.participant.instance", "shop-1");
 
         assertThat(identity.instance()).isEqualTo("shop-1");
@@ -58,14 +58,14 @@ class IdentityTest {
     }
 
     @Test
-    void aBlankNameIsNone() {
+    void blankNameCountsAsMissing() {
         assertThatThrownBy(() -> Identity.of(properties(Map.of()), " "))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("has no participant name");
     }
 
     @Test
-    void whereNothingCanTakePartNoNameIsNeededUntilSomebodyAsks() {
+    void missingNameIsReportedLazilyWhenNothingCanParticipate() {
         Identity nobody = Identity.of(properties(Map.of()), null, () -> true);
 
         assertThat(nobody.participant()).hasToString("nobody");

@@ -18,7 +18,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A method that returns before all participants have committed is logged and counted. */
+/** Tests that a method that returns before all participants have committed is logged and counted. */
 @ExtendWith(OutputCaptureExtension.class)
 class IncompleteCommitsTest {
 

@@ -11,7 +11,7 @@ class IndependentPackagesPropertiesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"com.example.*", "com.example.", "com/example"})
-    void rejectsWhatIsNotAPackageOrClassName(String name) {
+    void rejectsInvalidPackageOrClassNames(String name) {
         MockEnvironment environment =
                 new MockEnvironment().withProperty("concordat.participant.independent-packages", "org.locks," + name);
 

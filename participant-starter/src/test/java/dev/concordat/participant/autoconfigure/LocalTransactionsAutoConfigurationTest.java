@@ -24,13 +24,13 @@ import org.springframework.transaction.support.AbstractPlatformTransactionManage
 import org.springframework.transaction.support.ResourceTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Whose local transactions are missed when they are rolled back before their first statement. */
+/** Tests for which transaction managers a rollback before the first statement aborts the global transaction. */
 @SuppressWarnings("try")
 class LocalTransactionsAutoConfigurationTest {
 
     private final DataSource plain = Mockito.mock(Answers.RETURNS_DEEP_STUBS);
 
-    /** Of a kind that Spring's own stand for, and of which nothing else is known. */
+    /** A transaction manager of which only the resource factory is known. */
     private static final class Manager extends EmptyTransactionManager implements ResourceTransactionManager {
 
         private static final long serialVersionUID = 1L;
@@ -70,7 +70,7 @@ class LocalTransactionsAutoConfigurationTest {
     }
 
     @Test
-    void thoseOfADatabaseThatTakesPart() {
+    void emptyJpaRollbackOnAParticipatingDatabaseAborts() {
         BranchEnlistment enlistment = Mockito.mock(Answers.RETURNS_DEEP_STUBS);
 
         assertThat(doomedByARollbackOf(jpa(new EnlistingDataSource(plain, enlistment))))
@@ -80,7 +80,7 @@ class LocalTransactionsAutoConfigurationTest {
     }
 
     @Test
-    void notThoseOfPlainJdbcWhichHaveNothingInStore() {
+    void emptyJdbcRollbackDoesNotAbort() {
         BranchEnlistment enlistment = Mockito.mock(Answers.RETURNS_DEEP_STUBS);
 
         assertThat(doomedByARollbackOf(new JdbcTransactionManager(new EnlistingDataSource(plain, enlistment))))
@@ -88,13 +88,13 @@ class LocalTransactionsAutoConfigurationTest {
     }
 
     @Test
-    void notThoseOfMessagesOrDocuments() {
+    void rollbackOfANonJdbcResourceDoesNotAbort() {
         assertThat(doomedByARollbackOf(new Manager("a factory of connections to a broker")))
                 .isEmpty();
     }
 
     @Test
-    void notThoseOfOneThatWasLetOut() {
+    void rollbackOnAnExcludedDatabaseDoesNotAbort() {
         assertThat(doomedByARollbackOf(jpa(plain))).isEmpty();
     }
 }

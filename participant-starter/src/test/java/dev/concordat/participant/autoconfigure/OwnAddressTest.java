@@ -11,18 +11,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Where the coordinators are told to call. */
+/** Tests the callback URL that an instance registers with the coordinators. */
 class OwnAddressTest {
 
     private final MockEnvironment environment = new MockEnvironment();
 
     @Test
-    void whoHasNeitherAnAddressNorAWebServerCannotBeCalled() {
+    void noCallbackUrlWithoutASettingOrAWebServer() {
         assertThat(address(null)).isNull();
     }
 
     @Test
-    void theWebServersOwnPortAndPathAreTheUsualAddress() {
+    void defaultsToTheWebServersPortAndPath() {
         environment.setProperty("local.server.port", "8080");
         assertThat(address(null)).isEqualTo("http://127.0.0.1:8080/concordat");
 
@@ -32,7 +32,7 @@ class OwnAddressTest {
     }
 
     @Test
-    void anySettingOfTlsButOffMeansThatItIsSpoken() {
+    void usesHttpsUnlessTlsIsExplicitlyDisabled() {
         environment.setProperty("local.server.port", "8443");
         environment.setProperty("server.ssl.bundle", "web");
         assertThat(address(null)).isEqualTo("https://127.0.0.1:8443/concordat");
@@ -44,7 +44,7 @@ class OwnAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"https://shop.example/a", "https://shop.example/a/"})
-    void whatIsSetCountsBeforeThat(String set) {
+    void configuredUrlTakesPrecedence(String set) {
         environment.setProperty("local.server.port", "8080");
 
         assertThat(address(URI.create(set))).isEqualTo("https://shop.example/a/concordat");

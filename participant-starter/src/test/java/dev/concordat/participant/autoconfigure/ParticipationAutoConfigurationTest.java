@@ -20,7 +20,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
-/** What is told of the application's own beans, and what listens to its transaction managers. */
+/** Tests the participation report for the application's beans, and the listeners on its transaction managers. */
 class ParticipationAutoConfigurationTest {
 
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
@@ -42,7 +42,7 @@ class ParticipationAutoConfigurationTest {
     }
 
     @Test
-    void aClientJoinsByItsInterceptor() {
+    void clientParticipatesIfItHasTheInterceptor() {
         runner.withBean("plain", RestClient.class, RestClient::create)
                 .withBean("old", RestTemplate.class, RestTemplate::new)
                 .run(context -> {
@@ -67,19 +67,19 @@ class ParticipationAutoConfigurationTest {
     }
 
     @Test
-    void whatIsNotMadeYetIsNotMadeForAReport() {
+    void reportDoesNotCreateLazyBeans() {
         runner.withBean("late", RestClient.class, RestClient::create, definition -> definition.setLazyInit(true))
                 .run(context -> told(context).isEmpty());
     }
 
     @Test
-    void nobodyKnowsOfAnExecutor() {
+    void executorIsReportedAsUnknown() {
         runner.withBean("workers", Executor.class, () -> Runnable::run).run(context -> told(context)
                 .containsExactly(Tuple.tuple("workers", "executor", Participation.Status.UNKNOWN)));
     }
 
     @Test
-    void everyTransactionManagerTellsWhatItBegins() {
+    void everyTransactionManagerGetsTheExecutionListener() {
         runner.withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(new DriverManagerDataSource()))
                 .run(context -> assertThat(
                                 context.getBean(JdbcTransactionManager.class).getTransactionExecutionListeners())

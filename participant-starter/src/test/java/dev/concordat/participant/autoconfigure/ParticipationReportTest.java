@@ -21,7 +21,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.support.StaticApplicationContext;
 
-/** What takes part is told at the end of the start, which it never ends. */
+/** Tests the participation report, which is logged at the end of startup and never fails it. */
 @ExtendWith(OutputCaptureExtension.class)
 class ParticipationReportTest {
 
@@ -51,7 +51,7 @@ class ParticipationReportTest {
     }
 
     @Test
-    void eachIsTold(CapturedOutput output) {
+    void logsEachBean(CapturedOutput output) {
         report(() -> List.of(JOINS));
 
         assertThat(output)
@@ -61,7 +61,7 @@ class ParticipationReportTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whatCannotBeLookedIntoEndsNoStartAndHidesNothingElse(boolean error, CapturedOutput output) {
+    void failingSourceNeitherFailsStartupNorHidesOtherBeans(boolean error, CapturedOutput output) {
         assertThatCode(() -> report(
                         () -> {
                             if (error) {

@@ -28,7 +28,10 @@ import org.springframework.transaction.interceptor.RuleBasedTransactionAttribute
 import org.springframework.transaction.interceptor.TransactionAttributeSource;
 import org.springframework.transaction.interceptor.TransactionInterceptor;
 
-/** What is declared as new is known as such while it begins, however it was declared, and nothing else is. */
+/**
+ * Tests that a transaction declared as REQUIRES_NEW, by any means, is recognized while it begins, and that no other
+ * transaction is.
+ */
 @SuppressWarnings("try")
 @ExtendWith(OutputCaptureExtension.class)
 class RequiresNewPostProcessorTest {
@@ -40,7 +43,7 @@ class RequiresNewPostProcessorTest {
             Duration.ofMinutes(1),
             System::nanoTime);
 
-    /** Begins and ends nothing. */
+    /** A transaction manager that does nothing. */
     private static final class Manager extends EmptyTransactionManager {
 
         private static final long serialVersionUID = 1L;
@@ -50,7 +53,7 @@ class RequiresNewPostProcessorTest {
         }
     }
 
-    /** Answers whether the local transaction that it works in is independent. */
+    /** Returns whether the local transaction that it runs in is independent. */
     interface Work {
 
         boolean annotated();
@@ -110,7 +113,7 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void whatIsAnnotatedIsIndependentOfTheScopeAroundIt(CapturedOutput output) {
+    void annotatedMethodIsIndependentOfTheEnclosingScope(CapturedOutput output) {
         Work work = processed(annotated());
 
         try (BranchScope.Binding bound = scope.bind()) {
@@ -125,7 +128,7 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void whatIsDeclaredInAnotherWayIsToo() {
+    void requiresNewDeclaredByOtherMeansIsAlsoIndependent() {
         NameMatchTransactionAttributeSource declared = new NameMatchTransactionAttributeSource();
         declared.addTransactionalMethod(
                 "join*", new RuleBasedTransactionAttribute(TransactionDefinition.PROPAGATION_REQUIRES_NEW, List.of()));
@@ -137,7 +140,7 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void whatAnotherManagerBeginsInsideOfItIsNotMeant() {
+    void innerTransactionOfAnotherManagerIsNotIndependent() {
         Work work = processed(annotated());
         Work other = processed(annotated());
 
@@ -148,7 +151,7 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void aProxyAroundAnotherOneIsLookedInto() {
+    void nestedProxiesAreInspected() {
         Work work = processed((Work) new ProxyFactory(annotated()).getProxy());
 
         try (BranchScope.Binding bound = scope.bind()) {
@@ -157,7 +160,7 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void whatIsProcessedTwiceIsAdvisedOnce() {
+    void beanProcessedTwiceIsAdvisedOnce() {
         Work early = (Work) processor.getEarlyBeanReference(annotated(), "work");
         int advisors = ((Advised) early).getAdvisors().length;
 
@@ -167,7 +170,7 @@ class RequiresNewPostProcessorTest {
     }
 
     @Test
-    void aFrozenProxyIsNamed(CapturedOutput output) {
+    void frozenProxyIsReported(CapturedOutput output) {
         ProxyFactory factory = factory(new Annotated(), new AnnotationTransactionAttributeSource());
         factory.setFrozen(true);
         Work work = (Work) factory.getProxy();

@@ -19,7 +19,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Only properties are bound here; nothing connects to the URLs. */
+/** Tests the settings check at startup. Only properties are bound; nothing connects to the URLs. */
 @ExtendWith(OutputCaptureExtension.class)
 class SettingsAutoConfigurationTest {
 
@@ -53,7 +53,7 @@ class SettingsAutoConfigurationTest {
         "concordat.timeout, 30, Write 30s for seconds",
         "concordat.enabled, off, does not switch the starter off"
     })
-    void failsOnASettingThatCannotDoWhatWasMeant(String key, String value, String message) {
+    void failsOnASettingThatCannotHaveItsIntendedEffect(String key, String value, String message) {
         with(Map.of(key, value)).run(context -> assertThat(context)
                 .getFailure()
                 .isInstanceOf(InvalidSettingException.class)

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
-/** A service does not use coordinators that each became a cluster of one. */
+/** Tests that a service does not use coordinators that have each formed a single-node cluster. */
 class SplitClusterTest {
 
     private static final TransactionId ID = new TransactionId("01ARZ3NDEKTSV4RRFFQ69G5FAV");

@@ -42,7 +42,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aTokenFollowsItsFileAndStaysWhileThatCannotBeUsed() throws IOException {
+    void reloadsTheTokenAndKeepsItWhileTheFileIsUnusable() throws IOException {
         TokenFile token = TokenFile.open("p", file("first\n"), 2, nanos::get);
         assertThat(token.get()).containsExactly("first");
 
@@ -60,7 +60,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aFileThatCannotBeUsedIsWarnedOfOnce(CapturedOutput output) throws IOException {
+    void unusableFileIsWarnedAboutOnce(CapturedOutput output) throws IOException {
         TokenFile token = TokenFile.open("p", file("first"), 1, nanos::get);
         file("two words");
 
@@ -71,7 +71,7 @@ class TokenFileTest {
     }
 
     @Test
-    void callbacksMayCarryTheFormerTokenAndItsSuccessorMeanwhile() throws IOException {
+    void callbacksAcceptTheOldAndNewTokenDuringRotation() throws IOException {
         String file = file("former\n\n successor \n").toString();
         assertThat(Objects.requireNonNull(TokenFile.taken(null, file)).get()).containsExactly("former", "successor");
         assertThat(Objects.requireNonNull(TokenFile.taken("plain", null)).get()).containsExactly("plain");
@@ -82,7 +82,7 @@ class TokenFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "two words", "two\nlines", "t\u00f6ken"})
-    void whatIsNoTokenStopsTheStartWithoutBeingShown(String content) throws IOException {
+    void invalidTokenFailsStartupWithoutBeingShown(String content) throws IOException {
         String file = file(content).toString();
         assertThatThrownBy(() -> TokenFile.shown(null, file))
                 .isInstanceOf(InvalidSettingException.class)
@@ -103,7 +103,7 @@ class TokenFileTest {
     }
 
     @Test
-    void aTokenStandsInOnePlace() throws IOException {
+    void tokenComesFromEitherThePropertyOrTheFile() throws IOException {
         String file = file("first").toString();
         assertThat(TokenFile.shown(null, null)).isNull();
         assertThat(Objects.requireNonNull(TokenFile.shown("plain", null)).get()).isEqualTo("plain");

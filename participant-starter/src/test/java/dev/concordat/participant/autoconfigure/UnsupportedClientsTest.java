@@ -8,13 +8,13 @@ import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import org.springframework.beans.factory.support.StaticListableBeanFactory;
 
-/** What can take no part is named at the start. */
+/** Tests that clients that cannot participate are reported at startup. */
 class UnsupportedClientsTest {
 
     private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
 
     @Test
-    void aReactiveDatabaseIsNamed() {
+    void reactiveDatabaseClientIsReported() {
         beans.addBean("ledger", Mockito.mock(ConnectionFactory.class));
         beans.addBean("other", "no database");
 
@@ -27,7 +27,7 @@ class UnsupportedClientsTest {
     }
 
     @Test
-    void aLibraryThatIsNotThereHasNoBeans() {
+    void absentLibraryHasNoBeans() {
         assertThat(new UnsupportedClients(beans, Map.of("no.such.Type", "none")).all())
                 .isEmpty();
     }

@@ -20,11 +20,11 @@ import java.util.stream.Collectors;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** A bean of the application's own is respected, whichever of ours it stands for. */
+/** Checks that the starter's beans back off for the application's own. */
 @AnalyzeClasses(packages = "dev.concordat.participant", importOptions = ImportOption.DoNotIncludeTests.class)
 class UserBeansTest {
 
-    /** Beans of a public type that give way to nobody, and why. */
+    /** Beans of a public type that never back off, with the reason. */
     private static final Map<String, String> GIVE_WAY_TO_NOBODY = Map.ofEntries(
             entry("globalTransactionalPostProcessor", "only hands the advisor on, and that one gives way"),
             entry(
@@ -37,7 +37,7 @@ class UserBeansTest {
             entry("concordatOutsideWritesBegin", "works beside other listeners; what it tells gives way"));
 
     @ArchTest
-    static final ArchRule everyBeanGivesWay = methods()
+    static final ArchRule everyBeanBacksOff = methods()
             .that()
             .areAnnotatedWith(Bean.class)
             .should(new ArchCondition<JavaMethod>("give way to a bean of the application") {
@@ -55,7 +55,7 @@ class UserBeansTest {
             .because("a starter is polite; a type that is not public can be made by nobody else, and is ours alone");
 
     @ArchTest
-    static void everyExceptionIsABean(JavaClasses all) {
+    static void everyExemptionNamesAnExistingBean(JavaClasses all) {
         Set<String> beans = all.stream()
                 .flatMap(type -> type.getMethods().stream())
                 .filter(method -> method.isAnnotatedWith(Bean.class))

@@ -1,4 +1,4 @@
-/** Tests of the composition: which beans there are, and what stops a start. */
+/** Tests of the auto-configuration: which beans exist, and which conditions fail startup. */
 @NullMarked
 package dev.concordat.participant.autoconfigure;
 

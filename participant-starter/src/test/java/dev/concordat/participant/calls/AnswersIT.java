@@ -29,7 +29,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a participant answers, whatever way its handler takes to the answer, and however often a request comes. */
+/** Tests a participant's response for each way that a handler can produce it, and for repeated requests. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AnswersIT {
 
@@ -65,7 +65,7 @@ class AnswersIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/callable/a", "/mono-here/a", "/deferred/a", "/future/a"})
-    void workThatHasTheContextIsReportedWhereverItWasDone(String path) throws Exception {
+    void workWithTheContextIsReportedFromAnyThread(String path) throws Exception {
         HttpResponse<String> response = call(path);
 
         assertThat(response.statusCode()).isEqualTo(200);
@@ -76,7 +76,7 @@ class AnswersIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"/future-elsewhere/a", "/mono-elsewhere/a"})
-    void workThatLostTheContextMakesTheAnswerARefusal(String path) throws Exception {
+    void workWithoutTheContextCausesARefusal(String path) throws Exception {
         HttpResponse<String> response = call(path);
 
         if (response.statusCode() < 400) {
@@ -84,7 +84,7 @@ class AnswersIT {
                     .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
                     .contains("another thread");
         } else {
-            // A thread that was started for it is known to have strayed, and its write was refused.
+            // A thread started for this work is detected as lacking the context, so its write was rejected.
             assertThat(branches(response)).isEmpty();
             assertThat(bank.notes()).isEmpty();
         }
@@ -110,7 +110,7 @@ class AnswersIT {
     }
 
     @Test
-    void whatAnInnerFilterPutAroundTheAnswerStaysOverADispatch() throws Exception {
+    void innerFiltersResponseWrapperSurvivesADispatch() throws Exception {
         HttpResponse<String> response = call("/etag/a");
 
         assertThat(response.statusCode()).isEqualTo(200);
@@ -119,7 +119,7 @@ class AnswersIT {
     }
 
     @Test
-    void unseenWorkThatCompletesBeforeItsHandlerReturnsIsARefusal() throws Exception {
+    void untrackedWorkIsRefusedEvenIfItEndsBeforeTheHandler() throws Exception {
         assertThat(branches(call("/early-complete/a")))
                 .startsWith("\"1\";participant=\"bank\";vote=refused;cause=")
                 .contains("another thread");
@@ -134,7 +134,7 @@ class AnswersIT {
     }
 
     @Test
-    void theServletsOwnAsynchronousModeLosesNeitherBodyNorBranches() throws Exception {
+    void servletAsyncModeLosesNeitherBodyNorBranches() throws Exception {
         HttpResponse<String> response = call("/async-context/a");
 
         assertThat(response.body()).isEqualTo("body");
@@ -142,7 +142,7 @@ class AnswersIT {
     }
 
     @Test
-    void workThatComesAfterTheAnswerFailsWhereItIsDone() throws Exception {
+    void workAfterTheResponseFailsOnItsOwnThread() throws Exception {
         CallsController controller = bank.bean(CallsController.class);
         CountDownLatch release = controller.hold();
         assertThat(branches(call("/late/a"))).isEmpty();
@@ -154,13 +154,13 @@ class AnswersIT {
     }
 
     @Test
-    void anAnswerOfATransactionIsForNoCache() throws Exception {
+    void responseInATransactionIsNotCacheable() throws Exception {
         assertThat(call("/write/a").headers().firstValue("Cache-Control")).hasValue("no-store");
     }
 
-    /** The client sends it again by itself, below whoever has given it the name of its branch. */
+    /** The client resends the request automatically, below the layer that assigned the branch name. */
     @Test
-    void aRequestThatIsRepeatedToSayWhoSendsItPrepares() throws Exception {
+    void requestRepeatedForAuthenticationPrepares() throws Exception {
         HttpClient named = HttpClient.newBuilder()
                 .authenticator(new Authenticator() {
                     @Override
@@ -179,7 +179,7 @@ class AnswersIT {
     }
 
     @Test
-    void aRequestThatComesASecondTimePreparesOnceOnly() throws Exception {
+    void repeatedRequestPreparesOnce() throws Exception {
         assertThat(branches(call("/write/a"))).isEqualTo(PREPARED);
 
         HttpResponse<String> again = call("/write/b");
@@ -190,7 +190,7 @@ class AnswersIT {
     }
 
     @Test
-    void aRequestThatRunsTwiceAtOncePreparesOnceOnly() throws Exception {
+    void concurrentDuplicateRequestPreparesOnce() throws Exception {
         List<CompletableFuture<HttpResponse<String>>> twice = Stream.of("/write/a", "/write/b")
                 .map(path -> http.sendAsync(request(path), BodyHandlers.ofString()))
                 .toList();
@@ -205,7 +205,7 @@ class AnswersIT {
     }
 
     @Test
-    void aFailedExecutionDoesNotTakeBackWhatAnotherOneOfTheSameRequestPrepares() throws Exception {
+    void failedDuplicateDoesNotRollBackTheOtherExecutionsBranch() throws Exception {
         CountDownLatch release = bank.bean(CallsController.class).hold();
         CompletableFuture<HttpResponse<String>> failing =
                 http.sendAsync(request("/write-hold-fail/a"), BodyHandlers.ofString());

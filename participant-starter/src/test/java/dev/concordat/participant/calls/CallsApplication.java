@@ -15,7 +15,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
 import org.springframework.web.util.ContentCachingResponseWrapper;
 import org.springframework.web.util.WebUtils;
 
-/** An application that calls by every client there is. */
+/** A test application that uses every supported HTTP client. */
 @Import({NotesApplication.class, CallsController.class, UnlistedController.class, Rooms.class})
 @EnableFeignClients(clients = HotelFeign.class)
 @ImportHttpServices(
@@ -24,7 +24,7 @@ import org.springframework.web.util.WebUtils;
         clientType = HttpServiceGroup.ClientType.WEB_CLIENT)
 class CallsApplication {
 
-    /** Keeps its wrapper of the answer over an asynchronous dispatch. */
+    /** A filter that keeps its response wrapper across an asynchronous dispatch. */
     @Bean
     FilterRegistrationBean<ShallowEtagHeaderFilter> etags() {
         FilterRegistrationBean<ShallowEtagHeaderFilter> registration =

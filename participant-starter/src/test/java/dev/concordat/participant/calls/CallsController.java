@@ -32,7 +32,7 @@ import org.springframework.web.servlet.mvc.method.annotation.StreamingResponseBo
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** What goes wrong at a service that is called, and the ways in which it answers. */
+/** Endpoints that fail or respond in the various ways that a called service can. */
 @RestController
 class CallsController {
 
@@ -63,7 +63,7 @@ class CallsController {
         }
     }
 
-    /** Its thread was there before any transaction. */
+    /** An executor whose thread was started before any transaction. */
     private static final ExecutorService WARM = warm();
 
     private static ExecutorService warm() {
@@ -85,7 +85,7 @@ class CallsController {
         }
     }
 
-    /** As filters for security do: who has not said who it is, is asked first. */
+    /** Challenges an unauthenticated caller first, as security filters do. */
     @PostMapping("/authenticated/{text}")
     ResponseEntity<String> authenticated(
             @PathVariable("text") String text,
@@ -112,7 +112,7 @@ class CallsController {
         try {
             post(port, "/write-then-fail/" + text + "-inner");
         } catch (RestClientException fallback) {
-            // The caller goes on without it.
+            // The caller continues without the failed call.
         }
     }
 
@@ -132,7 +132,7 @@ class CallsController {
         try {
             notes.writeAndFail(text);
         } catch (IllegalStateException swallowed) {
-            // What an over-friendly handler does.
+            // An overly lenient handler ignores the exception.
         }
     }
 
@@ -165,7 +165,7 @@ class CallsController {
         try {
             rooms.bookIfPossible(text + "-extra");
         } catch (IllegalStateException swallowed) {
-            // Which the method says is all right.
+            // The method tolerates its rollback.
         }
         try {
             rooms.lookAndFail();
@@ -256,7 +256,7 @@ class CallsController {
         return result;
     }
 
-    /** The container makes a 500 of it, if nothing of the body has been sent. */
+    /** The container turns this into a 500 if no part of the body has been sent. */
     @PostMapping("/half-written/{text}")
     void halfWritten(@PathVariable("text") String text, HttpServletResponse response) throws IOException {
         notes.write(text);
@@ -272,13 +272,13 @@ class CallsController {
         response.sendError(500, "in the middle");
     }
 
-    /** Behind a filter that keeps what it put around the answer until the work is done. */
+    /** Runs behind a filter that keeps its response wrapper until the work is done. */
     @PostMapping("/etag/{text}")
     CompletableFuture<String> behindAnotherFilter(@PathVariable("text") String text) {
         return future(text);
     }
 
-    /** The work, which does not have the context, has ended before the handler has returned. */
+    /** The work, which does not have the context, ends before the handler returns. */
     @PostMapping("/early-complete/{text}")
     void earlyComplete(@PathVariable("text") String text, HttpServletRequest request) throws Exception {
         AsyncContext async = request.startAsync();
@@ -299,7 +299,7 @@ class CallsController {
         return result;
     }
 
-    /** On another thread, with the context, as an executor does that takes it along. */
+    /** Runs the work on another thread with the context, as a propagating executor does. */
     private static void elsewhere(Runnable work) {
         BranchScope scope = BranchScope.current().orElseThrow();
         Thread thread = new Thread(

@@ -57,7 +57,7 @@ import org.springframework.web.reactive.function.client.WebClient;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** What calls of a global transaction leave behind, by whatever client they are made. */
+/** Tests the effects of calls in a global transaction, with every HTTP client. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CallsIT {
 
@@ -107,7 +107,7 @@ class CallsIT {
     class AFailedCall {
 
         @Test
-        void isNotInTheCommitOfTheCallThatSucceedsAfterIt() throws Exception {
+        void isLeftOutOfTheCommitOfASuccessfulRetry() throws Exception {
             journeys.run(() -> {
                 notes.write("trip");
                 assertThatThrownBy(() -> callHotel("/fail-once/room"))
@@ -122,7 +122,7 @@ class CallsIT {
         }
 
         @Test
-        void leavesNothingWhenTheCallerGoesOnWithoutIt() throws Exception {
+        void leavesNothingWhenTheCallerContinues() throws Exception {
             journeys.run(() -> {
                 notes.write("trip");
                 assertThatThrownBy(() -> callHotel("/write-then-fail/room")).isInstanceOf(RestClientException.class);
@@ -133,7 +133,7 @@ class CallsIT {
         }
 
         @Test
-        void inTheMiddleLeavesNothingUnderTheSuccessOfItsCaller() throws Exception {
+        void leavesNothingWhenAnIntermediateCallerSucceeds() throws Exception {
             journeys.run(() -> callHotel("/nested-caught/" + travel.port() + "/deep"));
 
             assertThat(committed()).contains("\"branch\":\"1\"").doesNotContain("1.1");
@@ -142,7 +142,7 @@ class CallsIT {
         }
 
         @Test
-        void takesTheCallsThatItMadeAlong() throws Exception {
+        void excludesItsNestedCallsFromTheCommit() throws Exception {
             journeys.run(() -> {
                 notes.write("trip");
                 assertThatThrownBy(() -> callHotel("/nested-then-fail/" + travel.port() + "/deep"))
@@ -157,7 +157,7 @@ class CallsIT {
         }
 
         @Test
-        void isNamedWhereTheWholeAborts() {
+        void isListedInTheAbort() {
             assertThatThrownBy(() -> journeys.run(() -> callHotel("/nested-then-fail/" + travel.port() + "/deep")))
                     .isInstanceOf(RestClientException.class);
 
@@ -169,7 +169,7 @@ class CallsIT {
     }
 
     @Test
-    void aNewTransactionThatACallBeginsWithIsABranch() throws Exception {
+    void requiresNewAtTheStartOfACallIsABranch() throws Exception {
         journeys.run(() -> callHotel("/new-transaction/room"));
 
         assertThat(committed()).contains("\"branch\":\"1\"");
@@ -181,7 +181,7 @@ class CallsIT {
 
         @ParameterizedTest
         @ValueSource(strings = {"/swallow/room", "/swallow-by-handler/room"})
-        void makesTheCommitFailAndIsNamed(String path) {
+        void failsTheCommitAndIsNamed(String path) {
             assertThatThrownBy(() -> journeys.run(() -> {
                         notes.write("trip");
                         callHotel(path);
@@ -198,7 +198,7 @@ class CallsIT {
         }
 
         @Test
-        void isTakenAsItIsWhereTheMethodSaysSo() throws Exception {
+        void isAcceptedWhenTheMethodToleratesIt() throws Exception {
             journeys.run(() -> callHotel("/tolerated/room"));
 
             assertThat(committed()).contains("\"branch\":\"1\"");
@@ -206,7 +206,7 @@ class CallsIT {
         }
 
         @Test
-        void isMadeGoodForByALaterAttempt() throws Exception {
+        void isSupersededByASuccessfulRetry() throws Exception {
             journeys.run(() -> callHotel("/retried/room"));
 
             assertThat(committed()).contains("\"branch\":\"1.1\"");
@@ -214,7 +214,7 @@ class CallsIT {
         }
 
         @Test
-        void makesTheCommitFailAtTheInitiatorToo() {
+        void failsTheCommitAtTheInitiatorToo() {
             assertThatThrownBy(() -> journeys.run(() -> {
                         callHotel("/write/room");
                         assertThatThrownBy(() -> notes.writeAndFail("trip")).isInstanceOf(IllegalStateException.class);
@@ -227,7 +227,7 @@ class CallsIT {
         }
 
         @Test
-        void makesTheCommitFailWithoutAStatementTooAndItsExceptionIsKept() {
+        void failsTheCommitWithoutAStatementAndKeepsItsException() {
             assertThatThrownBy(() -> journeys.run(() -> {
                         callHotel("/write/room");
                         journeys.runAllOrNothing(() -> {
@@ -243,7 +243,7 @@ class CallsIT {
         }
 
         @Test
-        void withoutAStatementIsMadeGoodForByALaterAttemptToo() throws Exception {
+        void isSupersededByARetryEvenWithoutAStatement() throws Exception {
             journeys.run(() -> {
                 callHotel("/write/room");
                 for (boolean fails : new boolean[] {true, false}) {
@@ -290,7 +290,7 @@ class CallsIT {
 
         @ParameterizedTest
         @ValueSource(strings = {"jdk", "reactor", "simple", "http-components"})
-        void afterAPostLosesNoVote(String kind) throws Exception {
+        void losesNoVoteAfterAPost(String kind) throws Exception {
             RestClient client = client(kind);
             journeys.run(() -> assertThat(client.post()
                             .uri(hotel.url("/see-other/room"))
@@ -304,7 +304,7 @@ class CallsIT {
         }
 
         @Test
-        void losesNoVoteByTheClientsOfBootsBuilders() throws Exception {
+        void losesNoVoteWithClientsFromBootsBuilders() throws Exception {
             journeys.run(() -> {
                 callHotel("/see-other/room");
                 travel.bean(RestTemplate.class).postForEntity(hotel.url("/temporarily/room"), "body", String.class);
@@ -324,7 +324,7 @@ class CallsIT {
 
         @ParameterizedTest
         @ValueSource(strings = {"/see-other/room", "/see-other-at-once/room"})
-        void isRefusedByTheParticipantWhereTheClientMayFollowItUnseen(String path) throws Exception {
+        void isRefusedIfTheClientMayFollowItSilently(String path) throws Exception {
             RestClient following = RestClient.builder()
                     .requestFactory(new JdkClientHttpRequestFactory(HttpClient.newBuilder()
                             .followRedirects(HttpClient.Redirect.ALWAYS)
@@ -343,10 +343,10 @@ class CallsIT {
             assertThat(hotel.prepared()).isEmpty();
         }
 
-        /** The interceptors stand in one order or the other, as the client was made by Boot's builder or before it. */
+        /** The order of the interceptors depends on whether the client was created by Boot's builder or before it. */
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
-        void losesNoVoteByALoadBalancedClient(boolean balancedBelow) throws Exception {
+        void losesNoVoteWithALoadBalancedClient(boolean balancedBelow) throws Exception {
             ClientHttpRequestFactoryBuilder<?> jdk = ClientHttpRequestFactoryBuilder.jdk();
             HttpClientSettings still = HttpClientSettings.defaults().withRedirects(HttpRedirects.DONT_FOLLOW);
             RestClient client = balanced(
@@ -364,7 +364,7 @@ class CallsIT {
 
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
-        void ofALoadBalancedClientThatFollowsItUnseenIsRefused(boolean balancedBelow) throws Exception {
+        void isRefusedIfALoadBalancedClientFollowsItSilently(boolean balancedBelow) throws Exception {
             RestClient client = balanced(
                     new JdkClientHttpRequestFactory(HttpClient.newBuilder()
                             .followRedirects(HttpClient.Redirect.ALWAYS)
@@ -395,7 +395,7 @@ class CallsIT {
         }
 
         @Test
-        void isFollowedAsEverOutsideOfATransaction() {
+        void isFollowedNormallyOutsideATransaction() {
             assertThat(http.post().uri(hotel.url("/see-other/room")).retrieve().body(String.class))
                     .isEqualTo("shown");
             assertThat(hotel.notes()).containsExactly("room");
@@ -406,7 +406,7 @@ class CallsIT {
     class EveryClient {
 
         @Test
-        void takesTheTransactionAlong() throws Exception {
+        void propagatesTheTransaction() throws Exception {
             journeys.run(() -> {
                 callHotel("/write/by-rest-client");
                 travel.bean(RestTemplate.class).postForEntity(hotel.url("/write/by-template"), null, String.class);
@@ -434,7 +434,7 @@ class CallsIT {
         }
 
         @Test
-        void losesNothingOfEightCallsAtOnce() throws Exception {
+        void losesNoneOfEightConcurrentCalls() throws Exception {
             ExecutorService threads = Executors.newFixedThreadPool(8);
             try {
                 journeys.run(() -> {
@@ -500,7 +500,7 @@ class CallsIT {
         }
 
         @Test
-        void ofApacheCountsEachHopByItself() throws Exception {
+        void apacheClientGivesEachHopItsOwnBranch() throws Exception {
             try (CloseableHttpClient client = travel.bean(HttpComponentsPropagation.class)
                     .addTo(HttpClients.custom())
                     .build()) {

@@ -5,7 +5,7 @@ import org.springframework.cloud.openfeign.FeignClient;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** Another service by OpenFeign. */
+/** An OpenFeign client for another service. */
 @FeignClient(name = "hotel-feign", url = "${hotel.url:http://127.0.0.1:1}")
 interface HotelFeign {
 

@@ -9,7 +9,7 @@ import org.springframework.cloud.client.loadbalancer.LoadBalancerRequest;
 import org.springframework.cloud.client.loadbalancer.LoadBalancerUriTools;
 import org.springframework.cloud.client.loadbalancer.Request;
 
-/** Spring Cloud's load balancer with nothing to choose from. */
+/** A Spring Cloud load balancer with a single instance. */
 record OneInstance(URI address) implements LoadBalancerClient {
 
     @Override

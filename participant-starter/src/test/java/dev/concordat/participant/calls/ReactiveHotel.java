@@ -4,7 +4,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.service.annotation.PostExchange;
 import reactor.core.publisher.Mono;
 
-/** Another service as an HTTP interface over WebClient. */
+/** An HTTP interface client for another service, backed by WebClient. */
 interface ReactiveHotel {
 
     @PostExchange("/write/{text}")

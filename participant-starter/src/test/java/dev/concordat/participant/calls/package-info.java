@@ -1,4 +1,4 @@
-/** Calls between services as applications make them, over HTTP and real databases. */
+/** Tests of calls between services as applications make them, over HTTP and with real databases. */
 @NullMarked
 package dev.concordat.participant.calls;
 

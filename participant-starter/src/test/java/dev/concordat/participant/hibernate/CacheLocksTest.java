@@ -27,7 +27,10 @@ import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** From the end of a branch's local transaction to its outcome, what it changed is read from the database. */
+/**
+ * Tests that data changed by a branch is read from the database between the end of its local transaction and its
+ * outcome.
+ */
 class CacheLocksTest {
 
     private static final String NOTES = Note.class.getName();
@@ -90,7 +93,7 @@ class CacheLocksTest {
         factory.inTransaction(work);
     }
 
-    /** A local transaction that is a branch, up to where its outcome is waited for. */
+    /** Runs a local transaction as a branch, up to the point where it waits for its outcome. */
     private List<TransactionSynchronization> inBranch(Consumer<Session> work) {
         BranchScope scope = new BranchScope(
                 TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]),
@@ -112,7 +115,7 @@ class CacheLocksTest {
         branch.forEach(each -> each.afterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK));
     }
 
-    /** Whether the second of two readers is served by the cache. */
+    /** Returns whether the second of two reads is served from the cache. */
     private boolean isCached(String region) {
         long before = 0;
         for (int reader = 0; reader < 2; reader++) {
@@ -133,7 +136,7 @@ class CacheLocksTest {
     }
 
     @Test
-    void whatIsNewIsNotCachedBeforeTheOutcome() {
+    void newEntityIsNotCachedBeforeTheOutcome() {
         List<TransactionSynchronization> branch = inBranch(session -> session.persist(new Note(1, "new")));
 
         assertThat(isCached(NOTES)).isFalse();
@@ -144,7 +147,7 @@ class CacheLocksTest {
     }
 
     @Test
-    void whatIsChangedIsNotCachedBeforeTheOutcomeHoweverOftenItWasChanged() {
+    void repeatedlyChangedEntityIsNotCachedBeforeTheOutcome() {
         isThere();
         List<TransactionSynchronization> branch = inBranch(session -> {
             Note note = session.find(Note.class, 1L);
@@ -160,11 +163,11 @@ class CacheLocksTest {
     }
 
     @Test
-    void whatIsDeletedIsNotCachedBeforeTheOutcome() {
+    void deletedEntityIsNotCachedBeforeTheOutcome() {
         isThere();
         List<TransactionSynchronization> branch = inBranch(session -> session.remove(session.find(Note.class, 1L)));
 
-        // Until its outcome a branch has deleted nothing that others can see.
+        // Until its outcome, a branch's deletions are invisible to other transactions.
         local(session -> session.doWork(connection -> {
             try (Statement statement = connection.createStatement()) {
                 statement.execute("insert into CacheLocksTest$Note (id, text) values (1, 'old')");
@@ -200,7 +203,7 @@ class CacheLocksTest {
     }
 
     @Test
-    void queriesAreAskedAnewAfterTheCommit() {
+    void queriesAreExecutedAgainAfterTheCommit() {
         isThere();
         List<TransactionSynchronization> branch = inBranch(session -> session.find(Note.class, 1L).text = "new");
         query();
@@ -225,7 +228,7 @@ class CacheLocksTest {
     }
 
     @Test
-    void withoutAQueryCacheTheOutcomeReleasesWhatIsLocked() {
+    void outcomeReleasesTheLocksWithoutAQueryCache() {
         try (SessionFactory plain = factory(false)) {
             List<TransactionSynchronization> branch =
                     inBranch(session -> plain.inTransaction(other -> other.persist(new Note(1, "new"))));
@@ -239,7 +242,7 @@ class CacheLocksTest {
     }
 
     @Test
-    void outsideOfAGlobalTransactionTheCacheIsAsItWas() {
+    void cacheIsUnaffectedOutsideAGlobalTransaction() {
         isThere();
         TransactionSynchronizationManager.initSynchronization();
         long before = hits(NOTES);
@@ -252,7 +255,7 @@ class CacheLocksTest {
     }
 
     @Test
-    void aTransactionThatIsSuspendedLeavesItsLocksOutOfTheOneInside() {
+    void suspendedTransactionKeepsItsLocksApartFromTheInnerOne() {
         local(session -> session.persist(new Note(2, "other")));
         isThere();
         List<TransactionSynchronization> outer = inBranch(session -> session.find(Note.class, 1L).text = "outer");

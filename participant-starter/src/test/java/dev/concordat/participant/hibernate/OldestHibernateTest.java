@@ -15,7 +15,10 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The starter is compiled against the Hibernate of the newest Spring Boot, and must link against that of Spring Boot 4.0. */
+/**
+ * Checks that the starter links against the Hibernate of Spring Boot 4.0, although it is compiled against that of the
+ * newest Spring Boot.
+ */
 class OldestHibernateTest {
 
     /** Copied there by the build. */

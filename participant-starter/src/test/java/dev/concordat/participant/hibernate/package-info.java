@@ -1,4 +1,4 @@
-/** Tests of the second-level cache, with a real Hibernate on a database in memory. */
+/** Tests of the second-level cache, with real Hibernate on an in-memory database. */
 @NullMarked
 package dev.concordat.participant.hibernate;
 

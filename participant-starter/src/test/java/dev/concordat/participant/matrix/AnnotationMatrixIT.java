@@ -20,11 +20,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.cache.CacheManager;
 import org.springframework.transaction.UnexpectedRollbackException;
 
-/** Each cell does with a global transaction what it does with a local one in the same place. */
+/**
+ * Tests that each combination of annotations behaves with a global transaction as it does with a local one in the same
+ * position.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AnnotationMatrixIT {
 
-    /** What a cell may use. */
+    /** The beans and state that a cell may use. */
     record Parts(Steps steps, Around around, Ledger ledger, AtomicInteger attempts) {
         /** Fails the first time. */
         void writeFailingOnce(String text) {
@@ -40,12 +43,12 @@ class AnnotationMatrixIT {
         }
     }
 
-    /** What happens, and how often. */
+    /** The scenario that a cell runs. */
     interface Behaviour {
         void on(Parts parts) throws Exception;
     }
 
-    /** Place and annotation. */
+    /** A combination of position and annotation. */
     @SuppressWarnings("ImmutableEnumChecker")
     enum Cell {
         RETRYABLE_ON_THE_SAME_METHOD(List.of("a"), parts -> parts.steps().retried("a")),
@@ -167,7 +170,7 @@ class AnnotationMatrixIT {
 
     @ParameterizedTest
     @EnumSource(Cell.class)
-    void aGlobalTransactionDoesInEachCellWhatALocalOneDoes(Cell cell) {
+    void globalTransactionBehavesLikeALocalOneInEachCell(Cell cell) {
         String plain = outcome(cell, PlainSteps.class);
         List<String> rowsOfPlain = matrix.settledRows();
         clear();
@@ -202,7 +205,7 @@ class AnnotationMatrixIT {
     }
 
     @Test
-    void whoeverHasNoAccessBeginsNoTransaction() {
+    void unauthorizedCallerBeginsNoTransaction() {
         assertThat(outcome(Cell.ACCESS_RULE_ON_THE_SAME_METHOD, GlobalSteps.class))
                 .isEqualTo("threw AuthenticationCredentialsNotFoundException");
 

@@ -8,7 +8,7 @@ import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.security.access.prepost.PreAuthorize;
 
-/** The other annotations alone, to stand outside or inside of a transaction. */
+/** Methods with only the other annotations, for use outside or inside a transaction. */
 public class Around {
 
     @Retryable(maxRetries = 1, delay = 1)

@@ -3,7 +3,7 @@ package dev.concordat.participant.matrix;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What the methods do, whatever stands on them. */
+/** The method bodies, which are the same under every annotation. */
 abstract class Body implements Steps {
 
     private final Ledger ledger;

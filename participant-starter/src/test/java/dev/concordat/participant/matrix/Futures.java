@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import reactor.core.publisher.Mono;
 
-/** Results that come later, and all propagations. */
+/** Methods with asynchronous results, and one for each propagation. */
 public class Futures {
 
     @GlobalTransactional(timeout = "5s")

@@ -9,7 +9,7 @@ import org.springframework.resilience.annotation.Retryable;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.security.access.prepost.PreAuthorize;
 
-/** The same with global transactions. */
+/** The steps with global transactions. */
 public class GlobalSteps extends Body {
 
     public GlobalSteps(Ledger ledger) {

@@ -3,7 +3,7 @@ package dev.concordat.participant.matrix;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Writes rows that may come twice. */
+/** Writes rows, and allows duplicates. */
 public class Ledger {
 
     private final JdbcTemplate jdbc;

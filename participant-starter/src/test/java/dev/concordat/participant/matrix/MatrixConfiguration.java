@@ -12,7 +12,7 @@ import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.security.config.annotation.method.configuration.EnableMethodSecurity;
 
-/** Everything switched on that puts advice around methods, and executors of several kinds. */
+/** Enables every feature that adds advice to methods, and defines several kinds of executors. */
 @Configuration(proxyBeanMethods = false)
 @EnableAsync
 @EnableCaching
@@ -21,7 +21,7 @@ import org.springframework.security.config.annotation.method.configuration.Enabl
 @Import({Ledger.class, PlainSteps.class, GlobalSteps.class, Around.class, Futures.class, Desk.class})
 public class MatrixConfiguration {
 
-    /** By hand, as tutorials do it. */
+    /** An executor that is created manually, as in tutorials. */
     @Bean
     ThreadPoolTaskExecutor applicationTaskExecutor() {
         ThreadPoolTaskExecutor executor = new ThreadPoolTaskExecutor();
@@ -30,7 +30,7 @@ public class MatrixConfiguration {
         return executor;
     }
 
-    /** Of the JDK, whose tasks nobody decorates. */
+    /** A JDK executor, whose tasks are not decorated. */
     @Bean(destroyMethod = "shutdownNow")
     ExecutorService foreign() {
         return Executors.newFixedThreadPool(1);

@@ -9,7 +9,7 @@ import org.springframework.scheduling.annotation.Async;
 import org.springframework.security.access.prepost.PreAuthorize;
 import org.springframework.transaction.annotation.Transactional;
 
-/** With local transactions: the measure. */
+/** The steps with local transactions, which are the baseline. */
 public class PlainSteps extends Body {
 
     public PlainSteps(Ledger ledger) {

@@ -11,7 +11,10 @@ import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
 import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
 import org.springframework.cloud.client.circuitbreaker.ConfigBuilder;
 
-/** Runs what it is given as Spring Cloud's factory for Resilience4j does: on a pool of its own. One of them is open. */
+/**
+ * A circuit breaker factory that runs work on its own pool, as Spring Cloud's factory for Resilience4j does. One of its
+ * breakers is open.
+ */
 class PooledBreakers extends CircuitBreakerFactory<String, ConfigBuilder<String>> implements AutoCloseable {
 
     static final String OPEN = "open";

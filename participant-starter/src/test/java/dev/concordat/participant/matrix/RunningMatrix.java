@@ -5,7 +5,7 @@ import dev.concordat.participant.testapp.StubCoordinator;
 import java.util.List;
 import reactor.core.publisher.Hooks;
 
-/** The application, and its database after every decision was carried out. */
+/** The running application, with access to its database after every decision has been executed. */
 final class RunningMatrix implements AutoCloseable {
 
     private final StubCoordinator coordinator = new StubCoordinator();
@@ -22,7 +22,7 @@ final class RunningMatrix implements AutoCloseable {
             "resilience4j.thread-pool-bulkhead.instances.matrix.core-thread-pool-size=1");
 
     RunningMatrix() {
-        // What Boot does for spring.reactor.context-propagation=auto, where it knows of Reactor.
+        // Boot does this for spring.reactor.context-propagation=auto when it detects Reactor.
         Hooks.enableAutomaticContextPropagation();
     }
 
@@ -48,7 +48,7 @@ final class RunningMatrix implements AutoCloseable {
         coordinator.reset();
     }
 
-    /** Does what the coordinators would have the participant do, and what it would ask for itself. */
+    /** Finishes the prepared branches as orders and inquiries would, and returns the committed rows. */
     List<String> settledRows() {
         for (String gid : application.prepared()) {
             boolean committed = coordinator.decisions().stream()

@@ -32,7 +32,7 @@ import org.springframework.web.client.RestClient;
 import reactor.core.publisher.Mono;
 import reactor.core.scheduler.Schedulers;
 
-/** Which threads a global transaction goes to, what it waits for, and how propagations behave. */
+/** Tests which threads a global transaction propagates to, which work it waits for, and how propagations behave. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(60)
 class ThreadsIT {
@@ -62,7 +62,7 @@ class ThreadsIT {
         matrix.clear();
     }
 
-    /** The work is done inside, and the transaction that fails after it takes it back. */
+    /** Asserts that the work runs in the transaction, and is rolled back when the transaction fails afterwards. */
     private void assertThatItJoins(Runnable handing) {
         global.alone(handing);
         assertThat(matrix.settledRows()).isNotEmpty();
@@ -82,7 +82,7 @@ class ThreadsIT {
     }
 
     @Test
-    void anAsyncMethodOnAPoolOfTheJdkWhoseThreadIsThereAlreadyJoinsToo() {
+    void asyncMethodJoinsOnAnExistingThreadOfAJdkPool() {
         around.asyncOnForeignPool(() -> {}).join();
 
         assertThatItJoins(
@@ -90,7 +90,7 @@ class ThreadsIT {
     }
 
     @Test
-    void theDecisionWaitsForAsyncWorkThatNobodyWaitsFor() {
+    void decisionWaitsForFireAndForgetWork() {
         CountDownLatch returned = new CountDownLatch(1);
 
         global.alone(() -> {
@@ -107,7 +107,7 @@ class ThreadsIT {
     }
 
     @Test
-    void aFailureThatNobodyHearsOfAborts() {
+    void unobservedAsyncFailureAborts() {
         for (Runnable handing : unheard(() -> {
             ledger.write("b");
             fail();
@@ -127,9 +127,9 @@ class ThreadsIT {
                 .execute(work));
     }
 
-    /** The server refuses a write outside of a local transaction, and no branch has begun then. */
+    /** The server rejects a write outside a local transaction, so no branch has begun at that point. */
     @Test
-    void aWriteThatWasRefusedWhereNobodyHearsOfItAbortsToo() {
+    void unobservedRejectedWriteAborts() {
         for (Runnable handing : unheard(() -> ledger.writeBare("b"))) {
             assertThatThrownBy(() -> global.alone(() -> {
                         ledger.write("a");
@@ -141,7 +141,7 @@ class ThreadsIT {
     }
 
     @Test
-    void aFailureOfWhatTookNoPartDoesNotAbort() {
+    void failureOfNonParticipatingWorkDoesNotAbort() {
         for (Runnable handing : unheard(ThreadsIT::fail)) {
             global.alone(() -> {
                 handing.run();
@@ -153,7 +153,7 @@ class ThreadsIT {
     }
 
     @Test
-    void aFailureThatAFutureTellsIsItsOwnersToJudge() {
+    void failureReportedByAFutureIsLeftToTheCaller() {
         global.alone(() -> {
             ledger.write("a");
             assertThatThrownBy(() -> around.async(ThreadsIT::fail).join()).hasMessageContaining("the call was refused");
@@ -167,7 +167,7 @@ class ThreadsIT {
     }
 
     @Test
-    void anExecutorThatIsABeanCarriesTheTransactionAlsoWithThreadsThatAreThereAlready() throws Exception {
+    void executorBeanPropagatesTheTransactionToExistingThreads() throws Exception {
         ThreadPoolTaskExecutor executor = matrix.bean(ThreadPoolTaskExecutor.class);
         executor.submit(() -> {}).get();
 
@@ -176,7 +176,7 @@ class ThreadsIT {
     }
 
     @Test
-    void eightTasksAtOnceAreEightBranchesOfOneCommit() {
+    void eightConcurrentTasksAreEightBranchesOfOneCommit() {
         ThreadPoolTaskExecutor executor = matrix.bean(ThreadPoolTaskExecutor.class);
 
         global.alone(() -> {
@@ -205,14 +205,14 @@ class ThreadsIT {
     }
 
     @Test
-    void reactorCarriesTheTransactionToItsThreads() {
+    void reactorPropagatesTheTransactionToItsThreads() {
         assertThatItJoins(() -> Mono.fromRunnable(() -> ledger.write("a"))
                 .subscribeOn(Schedulers.boundedElastic())
                 .block());
     }
 
     @Test
-    void aCircuitBreakerOfSpringCloudTakesTheTransactionToItsPool() {
+    void springCloudCircuitBreakerPropagatesTheTransaction() {
         CircuitBreaker bank = matrix.bean(CircuitBreakerFactory.class).create("bank");
         assertThat(bank.run(() -> "its thread is there")).isNotNull();
 
@@ -222,7 +222,7 @@ class ThreadsIT {
     }
 
     @Test
-    void nobodyWaitsForWorkThatAnOpenCircuitBreakerNeverBegan() {
+    void workSkippedByAnOpenCircuitBreakerIsNotAwaited() {
         CircuitBreaker open = matrix.bean(CircuitBreakerFactory.class).create(PooledBreakers.OPEN);
 
         assertThatItJoins(() -> assertThat(open.run(() -> write("never"), failure -> write("fallback")))
@@ -235,7 +235,7 @@ class ThreadsIT {
     }
 
     @Test
-    void aThreadPoolOfABulkheadCarriesTheTransaction() {
+    void bulkheadThreadPoolPropagatesTheTransaction() {
         around.inABulkhead(() -> {}).join();
 
         assertThatItJoins(() -> around.inABulkhead(() -> ledger.write("a")).join());
@@ -245,7 +245,7 @@ class ThreadsIT {
     }
 
     @Test
-    void aThreadThatWasStartedInsideWithoutTheTransactionMayNotWrite() {
+    void strayThreadCannotWrite() {
         List<Throwable> refusals = new ArrayList<>();
 
         assertThatThrownBy(() -> global.alone(() -> {
@@ -266,7 +266,7 @@ class ThreadsIT {
     }
 
     @Test
-    void whatASchedulerIsGivenIsForAnotherTimeAndMayNotWriteBeforeTheEnd() {
+    void scheduledWorkCannotWriteBeforeTheTransactionEnds() {
         ThreadPoolTaskScheduler scheduler = matrix.bean(ThreadPoolTaskScheduler.class);
         join(scheduler.submit(() -> {}));
         List<Throwable> refusals = new ArrayList<>();
@@ -323,7 +323,7 @@ class ThreadsIT {
     }
 
     @Test
-    void theAnswerOfAServiceWaitsForItsAsyncWorkAndReportsIt() {
+    void responseWaitsForAsyncWorkAndReportsIt() {
         String branches = RestClient.create(matrix.url("/desk/a"))
                 .post()
                 .header("Concordat-Transaction", "\"01J9ZZZZZZZZZZZZZZZZZZZZZZ\";timeout=20000;branch=\"1\"")
@@ -387,7 +387,7 @@ class ThreadsIT {
     }
 
     @Test
-    void requiresNewSetsTheLocalTransactionAsideToo() {
+    void requiresNewAlsoSuspendsTheLocalTransaction() {
         assertThatThrownBy(() -> global.alone(() -> ledger.writeAround("outer", () -> {
                     futures.requiresNew(() -> ledger.write("inner"));
                     throw new IllegalStateException("outer fails");
@@ -398,7 +398,7 @@ class ThreadsIT {
     }
 
     @Test
-    void requiresNewThatFailsTakesNothingOfTheOuterWithIt() {
+    void failedRequiresNewDoesNotAffectTheOuterTransaction() {
         global.alone(() -> ledger.writeAround("outer", () -> assertThatThrownBy(() -> futures.requiresNew(() -> {
                     ledger.write("inner");
                     throw new IllegalStateException("inner fails");
@@ -409,7 +409,7 @@ class ThreadsIT {
     }
 
     @Test
-    void notSupportedSetsTheLocalTransactionAsideTooAndItsWritesStay() {
+    void notSupportedSuspendsTheLocalTransactionAndKeepsItsWrites() {
         assertThatThrownBy(() -> global.alone(() -> ledger.writeAround("outer", () -> {
                     futures.notSupported(() -> ledger.writeBare("log"));
                     throw new IllegalStateException("outer fails");
@@ -420,7 +420,7 @@ class ThreadsIT {
     }
 
     @Test
-    void mandatoryNeverAndSupportsGoByTheTransactionThatIsThere() {
+    void mandatoryNeverAndSupportsFollowTheCurrentTransaction() {
         Runnable inside = () -> assertThat(GlobalTransactionContext.current()).isPresent();
         Runnable outside = () -> assertThat(GlobalTransactionContext.current()).isEmpty();
 
@@ -438,7 +438,7 @@ class ThreadsIT {
     }
 
     @Test
-    void insideALocalTransactionThatIsNoBranchNoneBegins() {
+    void noGlobalTransactionBeginsInsideAPlainLocalOne() {
         TransactionTemplate local = matrix.bean(TransactionTemplate.class);
 
         assertThatThrownBy(() -> local.executeWithoutResult(status -> global.alone(() -> ledger.write("a"))))
@@ -448,7 +448,7 @@ class ThreadsIT {
     }
 
     @Test
-    void outsideIsRefusedWhereALocalTransactionWouldTakeTheWriteIn() {
+    void outsideIsRejectedIfALocalTransactionWouldIncludeTheWrite() {
         global.alone(() -> ledger.writeAround(
                 "a", () -> assertThatThrownBy(() -> GlobalTransactionContext.outside(() -> ledger.writeBare("b"))
                                 .run())

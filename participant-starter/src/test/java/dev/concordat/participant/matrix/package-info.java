@@ -1,4 +1,4 @@
-/** What else stands on or around a method with a transaction, and on which thread it runs. */
+/** Tests of transactional methods combined with other annotations, and on other threads. */
 @NullMarked
 package dev.concordat.participant.matrix;
 

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A transaction that the thread of a test has begun, from which one may call localhost. */
+/** A global transaction that is bound to the test's thread and propagates to localhost. */
 final class Begun implements AutoCloseable {
 
     static final URI HOTEL = URI.create("http://localhost/rooms");
@@ -24,12 +24,12 @@ final class Begun implements AutoCloseable {
     final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));
     private final BranchScope.Binding binding = scope.bind();
 
-    /** What the callee says that did its work in this branch. */
+    /** Returns the branches header of a callee that prepared its work in this branch. */
     static String votes(String branch) {
         return "\"" + branch + "\";participant=\"hotel\";vote=prepared";
     }
 
-    /** Of the call with this branch, as the callee reads it. */
+    /** Returns whether the value, parsed as the callee would, is the header of the call with this branch. */
     boolean isHeaderOf(String branch, boolean reportsRedirects, @Nullable String value) {
         if (value == null) {
             return false;
@@ -40,14 +40,14 @@ final class Begun implements AutoCloseable {
                 && header.redirectsReported() == reportsRedirects;
     }
 
-    /** Names of the branches that a commit would have now; empty if it is none. */
+    /** Returns the names of the branches that a commit would list now; empty if the conclusion is not a commit. */
     List<String> committed() {
         return book.conclusion() instanceof Conclusion.Commit commit
                 ? commit.branches().stream().map(BranchRequest::branch).toList()
                 : List.of();
     }
 
-    /** Why it can only abort. */
+    /** Returns the reason why the transaction is rollback-only. */
     String abortCause() {
         return book.rollbackOnly().map(AbortCause::reason).orElse("none");
     }

@@ -44,7 +44,7 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void aCallCarriesItsBranchAndBringsTheVoteBack() {
+    void callSendsItsBranchAndRecordsTheVote() {
         filter.filter(request, answers(200, null, false)).block(SOON);
 
         assertThat(begun.isHeaderOf("1", false, header(sent.get(0)))).isTrue();
@@ -52,7 +52,7 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void theScopeOfReactorsContextComesFirst() {
+    void scopeInReactorsContextTakesPrecedence() {
         Mono<ClientResponse> call = filter.filter(request, answers(200, null, false))
                 .contextWrite(context -> context.put(BranchPropagationFilter.CONTEXT_KEY, begun.scope));
         begun.close();
@@ -63,7 +63,7 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void anExchangeThatWasAskedForInATransactionIsPartOfItWhereverItIsSubscribedTo() {
+    void exchangeCreatedInATransactionJoinsItOnAnyThread() {
         WebClient.Builder builder = WebClient.builder().exchangeFunction(answers(200, null, false));
         filter.customize(builder);
         Mono<?> call = builder.build().get().uri(Begun.HOTEL).retrieve().toBodilessEntity();
@@ -75,7 +75,7 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void anExchangeOutsideOfATransactionGoesOutAsItIs() {
+    void exchangeOutsideATransactionIsUnchanged() {
         begun.close();
 
         filter.filter(request, answers(200, null, false)).block(SOON);
@@ -94,14 +94,14 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void aCallThatNobodyWaitedForCannotBeCommitted() {
+    void unawaitedCallCannotBeCommitted() {
         filter.filter(request, out -> Mono.never()).subscribe().dispose();
 
         assertThat(begun.abortCause()).isEqualTo("lost-call");
     }
 
     @Test
-    void aRedirectThatIsLeftToUsIsFollowedAsTheClientsDo() {
+    void delegatedRedirectIsFollowedAsTheClientWould() {
         ClientResponse last =
                 filter.filter(request, answers(303, "http://other/b", true)).block(SOON);
 
@@ -126,7 +126,7 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void aRedirectThatIsNotLeftToUsIsTheAnswer() {
+    void undelegatedRedirectIsReturned() {
         assertThat(filter.filter(request, answers(302, "/b", false)).block(SOON))
                 .extracting(ClientResponse::statusCode)
                 .isEqualTo(HttpStatus.FOUND);
@@ -134,7 +134,7 @@ class BranchPropagationFilterTest {
     }
 
     @Test
-    void aRedirectWithoutEndIsGivenUpAfterTenHops() {
+    void redirectLoopStopsAfterTenHops() {
         ExchangeFunction loop = out -> Mono.deferContextual(context -> {
             sent.add(out);
             NonRedirectingConnectorTest.leaveRedirectsToUs(context.get(NonRedirectingConnector.Answering.class));
@@ -147,7 +147,7 @@ class BranchPropagationFilterTest {
         assertThat(sent).hasSize(1 + Redirect.MAX_HOPS);
     }
 
-    /** The first answer has this status; later ones are 200. */
+    /** The first response has this status; later ones are 200. */
     private ExchangeFunction answers(int first, @Nullable String location, boolean redirectsOurs) {
         return out -> Mono.deferContextual(context -> {
             sent.add(out);

@@ -36,7 +36,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void aCallCarriesItsBranchAndBringsTheVoteBack() throws IOException {
+    void callSendsItsBranchAndRecordsTheVote() throws IOException {
         interceptor.intercept(request, new byte[1], answers(200, null, false));
 
         assertThat(begun.isHeaderOf("1", false, sent.get(0).header())).isTrue();
@@ -45,7 +45,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void aCallOutsideOfATransactionGoesOutAsItIs() throws IOException {
+    void callOutsideATransactionIsUnchanged() throws IOException {
         begun.close();
 
         assertThat(interceptor
@@ -66,7 +66,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void anAnswerWhoseStatusCannotBeReadIsLostAndClosed() throws IOException {
+    void responseWithAnUnreadableStatusIsLostAndClosed() throws IOException {
         ClientHttpResponse response = Mockito.mock();
         Mockito.when(response.getStatusCode()).thenThrow(new IOException("cut off"));
 
@@ -77,7 +77,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void aLateAnswerIsClosedAndGivenToNobody() {
+    void lateResponseIsClosedAndDiscarded() {
         assertThatThrownBy(() -> interceptor.intercept(request, new byte[0], (out, body) -> {
                     begun.book.seal();
                     return answer(200, null, "1");
@@ -87,7 +87,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void aRedirectThatIsLeftToUsIsACallOfItsOwnAndTheFormerAnswerIsClosed() throws IOException {
+    void delegatedRedirectIsANewCallAndClosesTheFormerResponse() throws IOException {
         request.getHeaders().set("Authorization", "secret");
         request.getHeaders().set("Accept", "text/plain");
 
@@ -116,7 +116,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void aRedirectThatTheClientBelowFollowsOrTheApplicationDoesNotWantIsTheAnswer() throws IOException {
+    void redirectIsReturnedIfTheClientFollowsOrDisablesRedirects() throws IOException {
         assertThat(interceptor
                         .intercept(request, new byte[0], (out, body) -> answer(302, "/b", "1"))
                         .getStatusCode())
@@ -129,7 +129,7 @@ class BranchPropagationInterceptorTest {
     }
 
     @Test
-    void aRedirectWithoutEndIsGivenUpAfterTenHops() throws IOException {
+    void redirectLoopStopsAfterTenHops() throws IOException {
         ClientHttpRequestExecution loop = (out, body) -> {
             sent.add(Sent.of(out, body));
             return new DeferredResponse(answer(302, "/rooms", Integer.toString(sent.size())), true);
@@ -140,7 +140,10 @@ class BranchPropagationInterceptorTest {
         assertThat(sent).hasSize(1 + Redirect.MAX_HOPS);
     }
 
-    /** The first answer has this status, as a client gave it that leaves redirects to us; later ones are 200. */
+    /**
+     * The first response has this status, and comes from a client that leaves redirects to the starter; later ones are
+     * 200.
+     */
     private ClientHttpRequestExecution answers(int first, @Nullable String location, boolean follows) {
         return (out, body) -> {
             sent.add(Sent.of(out, body));

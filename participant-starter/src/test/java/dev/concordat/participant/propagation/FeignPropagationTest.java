@@ -47,7 +47,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void aCallCarriesItsBranchInsteadOfACopiedHeaderAndBringsTheVoteBack() throws IOException {
+    void callReplacesACopiedHeaderAndRecordsTheVote() throws IOException {
         Response response = propagation.enrich(answers(200, null)).execute(request, FOLLOW);
 
         assertThat(sent.get(0).headers().keySet()).containsOnlyOnce(TransactionHeader.NAME);
@@ -59,7 +59,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void aCallThatAnAdapterFurtherOutHasOpenedGoesOutAsItIs() throws IOException {
+    void callOpenedByAnOuterAdapterIsUnchanged() throws IOException {
         OutgoingCall outer = begun.calls.open(Begun.HOTEL, null).orElseThrow();
         Request opened = Request.create(
                 Request.HttpMethod.GET,
@@ -75,7 +75,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void aClientThatIsKnownToHeedItsOptionsIsVouchedFor() throws IOException {
+    void clientKnownToHonorItsOptionsReportsRedirects() throws IOException {
         for (Class<? extends Client> type : List.of(Client.Default.class, Client.Proxied.class)) {
             Client known = Mockito.mock(type);
             Mockito.when(known.execute(ArgumentMatchers.any(), ArgumentMatchers.any()))
@@ -101,7 +101,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void noClientIsLetFollowRedirectsByItself() throws IOException {
+    void noClientMayFollowRedirectsAutomatically() throws IOException {
         Client client = (out, options) -> {
             assertThat(options.isFollowRedirects()).isFalse();
             return answers(200, null).execute(out, options);
@@ -113,7 +113,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void aRedirectIsFollowedAndTheFormerAnswerIsClosed() throws IOException {
+    void redirectIsFollowedAndTheFormerResponseIsClosed() throws IOException {
         Response last = propagation.enrich(answers(303, "http://other/b")).execute(request, FOLLOW);
 
         assertThat(sent).hasSize(2);
@@ -136,7 +136,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void aRedirectThatTheApplicationDoesNotWantIsTheAnswer() throws IOException {
+    void redirectIsReturnedIfTheApplicationDisablesRedirects() throws IOException {
         Request.Options stay = new Request.Options(
                 FOLLOW.connectTimeout(),
                 FOLLOW.connectTimeoutUnit(),
@@ -150,7 +150,7 @@ class FeignPropagationTest {
     }
 
     @Test
-    void aRedirectWithoutEndIsGivenUpAfterTenHops() throws IOException {
+    void redirectLoopStopsAfterTenHops() throws IOException {
         Client loop = (out, options) -> {
             sent.add(out);
             return answer(302, "/rooms", out, Integer.toString(sent.size()));
@@ -160,7 +160,7 @@ class FeignPropagationTest {
         assertThat(sent).hasSize(1 + Redirect.MAX_HOPS);
     }
 
-    /** The first answer has this status; later ones are 200. */
+    /** The first response has this status; later ones are 200. */
     private Client answers(int first, @Nullable String location) {
         return (out, options) -> {
             sent.add(out);

@@ -26,7 +26,7 @@ class HttpComponentsPropagationTest {
     }
 
     @Test
-    void aCallCarriesItsBranchAndBringsTheVoteBack() throws Exception {
+    void callSendsItsBranchAndRecordsTheVote() throws Exception {
         propagation.execute(request, scope, (out, chain) -> {
             assertThat(begun.isHeaderOf(
                             "1",
@@ -42,7 +42,7 @@ class HttpComponentsPropagationTest {
     }
 
     @Test
-    void aCallThatAnAdapterFurtherOutHasOpenedGoesOutAsItIs() throws Exception {
+    void callOpenedByAnOuterAdapterIsUnchanged() throws Exception {
         String header = begun.calls.open(Begun.HOTEL, null).orElseThrow().header();
         request.setHeader(TransactionHeader.NAME, header);
 

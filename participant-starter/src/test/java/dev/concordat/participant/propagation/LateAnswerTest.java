@@ -41,7 +41,7 @@ import org.springframework.web.reactive.function.client.ClientResponse;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
-/** An answer that comes when the transaction has ended is given to nobody, and its connection goes back. */
+/** Tests that a response that arrives after the transaction has ended is discarded, and its connection is released. */
 class LateAnswerTest {
 
     private static final URI ADDRESS = URI.create("http://localhost/rooms");
@@ -78,7 +78,7 @@ class LateAnswerTest {
     }
 
     @Test
-    void ofApacheHttpClient() {
+    void apacheHttpClientDiscardsALateResponse() {
         ExecChain chain = (request, scope) -> {
             book.seal();
             BasicClassicHttpResponse response = new BasicClassicHttpResponse(200);
@@ -92,7 +92,7 @@ class LateAnswerTest {
     }
 
     @Test
-    void ofFeign() {
+    void feignDiscardsALateResponse() {
         Client client = (request, options) -> {
             book.seal();
             return Response.builder()
@@ -111,7 +111,7 @@ class LateAnswerTest {
     }
 
     @Test
-    void ofWebClient() {
+    void webClientDiscardsALateResponse() {
         BranchPropagationFilter filter = new BranchPropagationFilter(calls);
 
         isRefusedAndClosed(() -> filter.filter(
@@ -130,7 +130,7 @@ class LateAnswerTest {
     }
 
     @Test
-    void ofTheJdksClient() throws Exception {
+    void jdkClientDiscardsALateResponse() throws Exception {
         HttpResponse<InputStream> response = Mockito.mock();
         Mockito.when(response.statusCode()).thenReturn(200);
         Mockito.when(response.body()).thenReturn(body);

@@ -36,7 +36,7 @@ class NonRedirectingConnectorTest {
     private final NonRedirectingConnector.Answering answering = new NonRedirectingConnector.Answering();
 
     @Test
-    void outsideOfACallTheApplicationsConnectorIsUsedAndNoOtherIsMade() {
+    void usesOnlyTheApplicationsConnectorOutsideACall() {
         NonRedirectingConnector connector = new NonRedirectingConnector(
                 following,
                 () -> {
@@ -52,7 +52,7 @@ class NonRedirectingConnectorTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aCallGoesByTheSteadyOneAndSaysThatRedirectsAreReported(boolean follows) {
+    void callUsesTheNonRedirectingConnectorAndReportsRedirects(boolean follows) {
         connect(new NonRedirectingConnector(following, () -> known(steady), follows), HEADER)
                 .contextWrite(context -> context.put(NonRedirectingConnector.Answering.class, answering))
                 .block(SOON);
@@ -64,7 +64,7 @@ class NonRedirectingConnectorTest {
     }
 
     @Test
-    void aConnectorThatMayFollowRedirectsAllTheSameIsNotVouchedFor() {
+    void connectorThatMayStillRedirectDoesNotClaimToReport() {
         ClientHttpConnector unknown = (method, uri, callback) -> sends(steady, callback);
 
         connect(new NonRedirectingConnector(following, () -> unknown, true), HEADER)
@@ -85,7 +85,7 @@ class NonRedirectingConnectorTest {
         assertThat(steady.getHeaders().headerNames()).doesNotContain(TransactionHeader.NAME);
     }
 
-    /** As a connector does that is known to heed its setting. */
+    /** Leaves redirects to the starter, as a connector that is known to honor its setting does. */
     static void leaveRedirectsToUs(NonRedirectingConnector.Answering answering) {
         MockClientHttpRequest request = new MockClientHttpRequest(HttpMethod.GET, Begun.HOTEL);
         new NonRedirectingConnector((method, uri, callback) -> Mono.empty(), () -> known(request), true)
@@ -103,7 +103,7 @@ class NonRedirectingConnectorTest {
         });
     }
 
-    /** By name it is the JDK's. */
+    /** Returns a mock that is recognized by its class name as the JDK connector. */
     private static ClientHttpConnector known(MockClientHttpRequest request) {
         JdkClientHttpConnector connector = Mockito.mock();
         Mockito.when(connector.connect(

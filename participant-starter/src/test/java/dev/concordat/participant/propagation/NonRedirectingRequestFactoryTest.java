@@ -47,7 +47,7 @@ class NonRedirectingRequestFactoryTest {
     }
 
     @Test
-    void outsideOfATransactionTheApplicationsFactoryIsUsedAndNoOtherIsMade() throws IOException {
+    void usesOnlyTheApplicationsFactoryOutsideATransaction() throws IOException {
         begun.close();
         NonRedirectingRequestFactory factory =
                 new NonRedirectingRequestFactory(following, NonRedirectingRequestFactoryTest::notMade, true);
@@ -56,7 +56,7 @@ class NonRedirectingRequestFactoryTest {
     }
 
     @Test
-    void aRequestThatIsNoneOfTheTransactionIsTheApplicationsAsWell() throws IOException {
+    void unenlistedRequestUsesTheApplicationsFactory() throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(
                         following, NonRedirectingRequestFactoryTest::notMade, true)
                 .createRequest(Begun.HOTEL, HttpMethod.GET);
@@ -76,7 +76,7 @@ class NonRedirectingRequestFactoryTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void aCallGoesByTheSteadyOneAndSaysThatRedirectsAreReported(boolean follows) throws IOException {
+    void callUsesTheNonRedirectingFactoryAndReportsRedirects(boolean follows) throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(following, this::known, follows)
                 .createRequest(Begun.HOTEL, HttpMethod.POST);
         request.getHeaders().set(TransactionHeader.NAME, HEADER);
@@ -104,7 +104,7 @@ class NonRedirectingRequestFactoryTest {
     }
 
     @Test
-    void aFactoryThatMayFollowRedirectsAllTheSameIsNotVouchedFor() throws IOException {
+    void factoryThatMayStillRedirectDoesNotClaimToReport() throws IOException {
         ClientHttpRequest request = new NonRedirectingRequestFactory(following, () -> (uri, method) -> steady, true)
                 .createRequest(Begun.HOTEL, HttpMethod.GET);
         request.getHeaders().set(TransactionHeader.NAME, HEADER);
@@ -116,7 +116,7 @@ class NonRedirectingRequestFactoryTest {
     }
 
     @Test
-    void bootsVariantOfTheSimpleOneIsKnownAndTheSimpleOneItselfIsNot() {
+    void recognizesBootsSimpleFactoryButNotThePlainOne() {
         class Nested extends SimpleClientHttpRequestFactory {}
 
         assertThat(new NonRedirectingRequestFactory(following, Nested::new, true).isKnownToStay())
@@ -127,7 +127,7 @@ class NonRedirectingRequestFactoryTest {
     }
 
     @Test
-    void theAnswerIsGivenAsItCameAndClosed() throws IOException {
+    void responseIsReturnedUnchangedAndClosed() throws IOException {
         ClientHttpResponse answer = Mockito.mock();
         Mockito.when(answer.getStatusText()).thenReturn("Found");
         ClientHttpResponse response = new DeferredResponse(answer, true);
@@ -142,7 +142,7 @@ class NonRedirectingRequestFactoryTest {
         throw new AssertionError("made");
     }
 
-    /** By name it is the JDK's. */
+    /** Returns a factory that is recognized by its class name as the JDK's. */
     private ClientHttpRequestFactory known() {
         JdkClientHttpRequestFactory factory = Mockito.mock();
         try {
@@ -154,7 +154,7 @@ class NonRedirectingRequestFactoryTest {
         return factory;
     }
 
-    /** One that takes its body as a whole, as those do that stream. */
+    /** A request that takes its body as one object, as streaming requests do. */
     private static final class Streaming extends MockClientHttpRequest implements StreamingHttpOutputMessage {
 
         private final Map<String, Object> attributes = new HashMap<>();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** Which calls get a branch. */
+/** Tests which calls get a branch. */
 class OpeningTest {
 
     private static final String ELSEWHERE = "A host that is called during global transactions is in neither";
@@ -42,7 +42,7 @@ class OpeningTest {
     }
 
     @Test
-    void aCallThatAnAdapterFurtherOutHasOpenedGoesOutAsItIs() {
+    void callOpenedByAnOuterAdapterIsUnchanged() {
         OutgoingCall outer = begun.calls.open(Begun.HOTEL, null).orElseThrow();
 
         assertThat(begun.calls.open(Begun.HOTEL, outer.header())).isEmpty();
@@ -76,7 +76,7 @@ class OpeningTest {
     }
 
     @Test
-    void nobodyIsCalledWhenTheTimeIsUp() {
+    void rejectsACallAfterTheTimeout() {
         BranchScope late = new BranchScope(
                 begun.scope.transaction(),
                 BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
@@ -90,7 +90,7 @@ class OpeningTest {
     }
 
     @Test
-    void nobodyIsCalledWhenTheTransactionHasEnded() {
+    void rejectsACallAfterTheTransactionHasEnded() {
         begun.book.seal();
 
         assertThatThrownBy(() -> begun.calls.open(Begun.HOTEL, null))
@@ -99,7 +99,7 @@ class OpeningTest {
     }
 
     @Test
-    void aHostThatNobodyNamedIsWarnedOfOnce() {
+    void unlistedHostIsWarnedAboutOnce() {
         assertThat(begun.calls.open(URI.create("http://mail/a"), null)).containsInstanceOf(ReadOnlyCall.class);
         assertThat(begun.calls.open(URI.create("http://mail/b"), null)).containsInstanceOf(ReadOnlyCall.class);
 
@@ -142,7 +142,7 @@ class OpeningTest {
     }
 
     @Test
-    void whatIsNotExcludedIsNot() {
+    void otherHostsAndRelativeUrlsAreNotExcluded() {
         PropagationHosts hosts = new PropagationHosts(List.of("hotel"), List.of("mail"));
 
         assertThat(hosts.excludes(URI.create("http://hotel/"))).isFalse();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a transaction makes of the answer to a call, whatever client brought it. */
+/** Tests how the response to a call affects the transaction, independently of the HTTP client. */
 class OutgoingCallTest {
 
     private final Begun begun = new Begun();
@@ -26,14 +26,14 @@ class OutgoingCallTest {
     }
 
     @Test
-    void theHeaderNamesTransactionAndBranchAndSaysWhetherRedirectsAreSeen() {
+    void headerNamesTransactionBranchAndRedirectReporting() {
         assertThat(begun.isHeaderOf("1", false, call.header())).isTrue();
         assertThat(begun.isHeaderOf("1", true, call.headerReportingRedirects())).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(ints = {200, 302, 399})
-    void theBranchesOfAnAnswerThatIsNoErrorAreCommitted(int status) {
+    void branchesOfASuccessfulResponseAreCommitted(int status) {
         call.answered(status, List.of(Begun.votes("1")));
 
         assertThat(begun.committed()).containsExactly("1");
@@ -51,7 +51,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void valuesThatCameInSeveralFieldsAreOneListAndEmptyOnesNone() {
+    void multipleHeaderFieldsFormOneListAndEmptyOnesAreIgnored() {
         call.answered(200, List.of(" ", Begun.votes("1"), "", Begun.votes("1.1")));
 
         assertThat(begun.committed()).containsExactly("1", "1.1");
@@ -66,14 +66,14 @@ class OutgoingCallTest {
         "300, lost-call",
         "500, lost-call"
     })
-    void anAnswerOfSomebodyWhoTakesNoPartCannotBeCommitted(int status, String reason) {
+    void responseOfANonParticipantCannotBeCommitted(int status, String reason) {
         call.answered(status, null);
 
         assertThat(begun.abortCause()).isEqualTo(reason);
     }
 
     @Test
-    void afterASuccessWithoutBranchesTheCallIsOverAndItsCalleeMayHavePrepared() {
+    void successWithoutBranchesEndsTheCallAsPossiblyPrepared() {
         begun.calls.remember(Begun.HOTEL, new ParticipantName("hotel"));
 
         call.answered(200, List.of());
@@ -82,7 +82,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void anAnswerThatCannotBeReadCannotBeCommittedAndTheCalleeMayHavePrepared() {
+    void unreadableResponseForcesAnAbortAsPossiblyPrepared() {
         begun.calls.remember(Begun.HOTEL, new ParticipantName("hotel"));
 
         call.answered(200, List.of("!"));
@@ -99,7 +99,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void aCallWithoutAnAnswerCannotBeCommittedAndWhoAnsweredThereBeforeIsToldTheAbort() {
+    void lostCallForcesAnAbortThatListsTheLastKnownParticipant() {
         begun.calls.remember(Begun.HOTEL, new ParticipantName("hotel"));
 
         call.lost("ConnectException");
@@ -110,7 +110,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void whatComesAfterTheEndOfACallIsPassedOver() {
+    void eventsAfterTheEndOfACallAreIgnored() {
         call.answered(200, List.of(Begun.votes("1")));
         call.lost("cancelled");
         call.answered(200, null);
@@ -120,7 +120,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void anAnswerAfterTheCallWasGivenUpIsPassedOver() {
+    void responseAfterTheCallWasAbandonedIsIgnored() {
         call.lost("nobody waited for it");
         call.answered(200, List.of(Begun.votes("1")));
 
@@ -129,14 +129,14 @@ class OutgoingCallTest {
 
     @ParameterizedTest
     @CsvSource({"1, hotel", "1.orders, hotel", "1.1, ", "1.1.orders, "})
-    void whoAnswersAtAnAddressIsKnownByTheBranchOfTheCallItself(String branch, String known) {
+    void participantAtAUrlIsLearnedFromTheCallsOwnBranch(String branch, String known) {
         call.answered(200, List.of(Begun.votes(branch)));
 
         assertThat(begun.calls.seenAt(Begun.HOTEL)).isEqualTo(known == null ? null : new ParticipantName(known));
     }
 
     @Test
-    void whoAnswersAtAnAddressIsNotWhoHoldsABranchThatOnlyBeginsAlike() {
+    void participantAtAUrlIsNotLearnedFromASimilarBranchName() {
         call.answered(
                 200,
                 List.of("\"1x\";participant=\"other\";instance=\"other-0\","
@@ -146,7 +146,7 @@ class OutgoingCallTest {
     }
 
     @Test
-    void anAddressIsShownWithoutUserAndQueryWhichMayHoldSecrets() {
+    void urlIsShownWithoutUserAndQueryWhichMayHoldSecrets() {
         assertThat(Target.of(URI.create("http://user:secret@hotel:0/rooms?token=secret")))
                 .hasToString("http://hotel:0/rooms");
         assertThat(Target.of(URI.create("http://user:secret@my_hotel?token=secret")))

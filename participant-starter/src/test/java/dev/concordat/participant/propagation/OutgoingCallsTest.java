@@ -26,7 +26,7 @@ class OutgoingCallsTest {
     private final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));
 
     @Test
-    void whatIsKnownOfOthersIsForgottenAfterADayAndWhenThereIsTooMuch() {
+    void knownParticipantsAreEvictedAfterADayOrWhenFull() {
         AtomicLong now = new AtomicLong();
         OutgoingCalls remembering = new OutgoingCalls(new PropagationHosts(List.of("*"), List.of()), now::get);
         URI first = URI.create("http://h0/rooms");
@@ -44,7 +44,7 @@ class OutgoingCallsTest {
     }
 
     @Test
-    void aThreadThatWasStartedInsideOfATransactionWithoutItCallsNobody() {
+    void strayThreadCannotCallAParticipant() {
         FutureTask<Object> call = new FutureTask<>(() -> calls.open(URI.create("http://localhost/rooms"), null));
         BranchScope.Binding binding = scope.bind();
         try {

@@ -57,7 +57,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void aCallCarriesItsBranchInsteadOfACopiedHeaderAndBringsTheVoteBack() throws Exception {
+    void callReplacesACopiedHeaderAndRecordsTheVote() throws Exception {
         sends(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
 
         client.send(request, STREAM);
@@ -72,7 +72,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void aClientThatFollowsRedirectsByItselfIsNotVouchedFor() throws Exception {
+    void clientThatFollowsRedirectsDoesNotClaimToReportThem() throws Exception {
         Mockito.when(delegate.followRedirects()).thenReturn(HttpClient.Redirect.NORMAL);
         sends(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
 
@@ -96,7 +96,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void votesAreFoundHoweverTheNameOfTheirFieldIsWritten() {
+    void votesHeaderIsCaseInsensitive() {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
         coming.complete(answer("concordat-branches", new ByteArrayInputStream(new byte[0])));
 
@@ -104,7 +104,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void anExchangeOutsideOfATransactionGoesOutAsItIs() {
+    void exchangeOutsideATransactionIsUnchanged() {
         begun.close();
 
         assertThat(client.sendAsync(request, STREAM)).isSameAs(coming);
@@ -123,7 +123,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void anExchangeThatEndedWithoutAnAnswerCannotBeCommitted() {
+    void exchangeWithoutAResponseCannotBeCommitted() {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
         coming.complete(null);
 
@@ -132,7 +132,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void aBodyThatCannotBeClosedIsSaidBesidesWhatWentWrong() throws Exception {
+    void failureToCloseTheBodyIsAddedToTheOriginalFailure() throws Exception {
         sends(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0]) {
             @Override
             public void close() throws IOException {
@@ -153,7 +153,7 @@ class PropagatingHttpClientTest {
     }
 
     @Test
-    void whatTheClientIsSetToShows() {
+    void exposesTheDelegatesSettings() {
         CookieManager cookies = new CookieManager();
         ProxySelector proxies = Mockito.mock();
         Authenticator authenticator = Mockito.mock();

@@ -14,7 +14,7 @@ class PropagationHostsTest {
             new PropagationHosts(List.of("127.0.0.1", "[::1]", "*.bank.test", "One:81"), List.of("mail.bank.test"));
 
     @Test
-    void onlyAllowedHostsAreTold() {
+    void propagatesOnlyToAllowedHosts() {
         assertThat(hosts.contains(URI.create("http://127.0.0.1:8080/x"))).isTrue();
         assertThat(hosts.contains(URI.create("http://[::1]:8080/x"))).isTrue();
         assertThat(hosts.contains(URI.create("http://A.bank.test/x"))).isTrue();
@@ -47,7 +47,7 @@ class PropagationHostsTest {
         "http://gateway/south/**, http://gateway/south, true",
         "http://gateway/south, http://gateway/southern, false"
     })
-    void entryMatchesWhatItNames(String entry, String url, boolean matches) {
+    void entryMatchesTheHostsThatItNames(String entry, String url, boolean matches) {
         assertThat(new PropagationHosts(List.of(entry), List.of()).contains(URI.create(url)))
                 .isEqualTo(matches);
         assertThat(new PropagationHosts(List.of(), List.of(entry)).excludes(URI.create(url)))

@@ -33,12 +33,12 @@ class RedirectTest {
 
     @ParameterizedTest
     @CsvSource({"200, /other", "304, /other", "300, /other", "302, ftp://hotel/x", "302, not a uri", "302,"})
-    void otherAnswersAreTheEnd(int status, String location) {
+    void otherResponsesAreNotFollowed(int status, String location) {
         assertThat(Redirect.of("GET", HERE, status, location)).isEmpty();
     }
 
     @Test
-    void nothingIsTakenFromHttpsToHttp() {
+    void redirectFromHttpsToHttpIsNotFollowed() {
         assertThat(Redirect.of("GET", URI.create("https://hotel/a"), 302, "http://hotel/b"))
                 .isEmpty();
         assertThat(Redirect.of("GET", HERE, 302, "https://hotel/b")).isPresent();

@@ -1,4 +1,4 @@
-/** Tests of calls that take a transaction along, without a network. */
+/** Tests of calls that propagate a transaction, without a network. */
 @NullMarked
 package dev.concordat.participant.propagation;
 

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
-/** A wrapper that does not say what it wraps. */
+/** A DataSource wrapper that does not expose its target. */
 final class OpaqueDataSource extends AbstractDataSource {
 
     private final DataSource target;

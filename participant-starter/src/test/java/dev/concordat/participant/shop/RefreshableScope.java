@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectFactory;
 import org.springframework.beans.factory.config.Scope;
 
-/** What is in it is made anew after a {@link #refresh()}, as Spring Cloud does when settings have changed. */
+/** A scope whose beans are recreated after {@link #refresh()}, as Spring Cloud does when settings change. */
 public final class RefreshableScope implements Scope {
 
     private final Map<String, Object> beans = new LinkedHashMap<>();

@@ -19,7 +19,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** The shop, running; and its databases as seen from outside. */
+/** The running shop application, with direct access to its databases. */
 public final class RunningShop implements AutoCloseable {
 
     private final ConfigurableApplicationContext context;
@@ -29,7 +29,7 @@ public final class RunningShop implements AutoCloseable {
         this.context = context;
     }
 
-    /** On these databases, by the names of their pools. */
+    /** Starts the shop on these databases, which are keyed by pool name. */
     public static RunningShop start(Map<String, Database> databases, StubCoordinator coordinator, String... more) {
         Map<String, String> all = new LinkedHashMap<>();
         all.put("server.port", "0");
@@ -64,7 +64,7 @@ public final class RunningShop implements AutoCloseable {
         return context.getBean(name, DataSource.class);
     }
 
-    /** Writes a note in a local transaction of its own, by that DataSource; inside of it, {@code more} is done. */
+    /** Writes a note through that DataSource in a new local transaction, and runs {@code more} inside it. */
     public void write(String dataSource, String text, Runnable more) {
         DataSource source = dataSource(dataSource);
         new TransactionTemplate(new JdbcTransactionManager(source)).executeWithoutResult(status -> {
@@ -77,7 +77,7 @@ public final class RunningShop implements AutoCloseable {
         write(dataSource, text, () -> {});
     }
 
-    /** What the callback answers about one branch. */
+    /** Sends an order for one branch to the callback endpoint, and returns the response. */
     public String order(String order, String transaction, String branch) {
         String port = context.getEnvironment().getRequiredProperty("local.server.port");
         String body = "{\"coordinator\":\"concordat\",\"branches\":[{\"transaction\":\"" + transaction

@@ -19,8 +19,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /**
- * A service as Spring Boot's reference describes one with several DataSources, and then some: two databases on two
- * servers, one for each tenant, lazy ones, one that somebody wraps, and one that is let out by name.
+ * A test service with several DataSources, set up as Spring Boot's reference describes. It has two databases on two
+ * servers, a database for each tenant, lazy DataSources, a wrapped one, and one that is excluded by name.
  */
 @SpringBootConfiguration
 @EnableAutoConfiguration(exclude = {HibernateJpaAutoConfiguration.class, DataJpaRepositoriesAutoConfiguration.class})
@@ -118,7 +118,7 @@ public class ShopApplication {
         return pool("archive");
     }
 
-    /** Without an order, as most are written: it comes after ours and wraps what we have wrapped. */
+    /** An unordered post-processor, like most: it runs after the starter's and wraps the enlisting DataSource. */
     @Bean
     static BeanPostProcessor opaqueWrapper() {
         return new BeanPostProcessor() {

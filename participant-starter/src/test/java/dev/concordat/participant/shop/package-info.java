@@ -1,4 +1,4 @@
-/** A service with many ways to many databases. */
+/** A test service with many DataSources and databases. */
 @NullMarked
 package dev.concordat.participant.shop;
 

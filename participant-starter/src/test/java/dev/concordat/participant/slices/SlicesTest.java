@@ -19,7 +19,7 @@ import org.springframework.test.web.servlet.result.MockMvcResultMatchers;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Production is PostgreSQL; the tests of this application put an embedded database in its place. */
+/** Tests an application that uses PostgreSQL in production and replaces it with an embedded database in its tests. */
 class SlicesTest {
 
     private static final String PRODUCTION = "spring.datasource.url=jdbc:postgresql://127.0.0.1:1/production";

@@ -1,4 +1,4 @@
-/** The tests that an application writes with Boot's slices, and with nothing said about coordinators. */
+/** Tests as an application writes them with Boot's test slices, without any coordinator configuration. */
 @NullMarked
 package dev.concordat.participant.slices;
 

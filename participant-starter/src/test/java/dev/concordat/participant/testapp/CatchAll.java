@@ -3,7 +3,7 @@ package dev.concordat.participant.testapp;
 import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
-/** What many applications have: every exception becomes a page, here one that says that all is well. */
+/** A catch-all exception handler, as many applications have. This one turns every exception into a success page. */
 @RestControllerAdvice
 public class CatchAll {
 

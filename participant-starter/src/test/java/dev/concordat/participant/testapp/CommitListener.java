@@ -7,7 +7,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 
-/** Hears of notes after their commit. */
+/** Records notes after their commit. */
 @Component
 public class CommitListener {
 
@@ -24,7 +24,7 @@ public class CommitListener {
         heard.add(event.text());
     }
 
-    /** From now on it hears nothing before that. */
+    /** Blocks the listener from now on until the latch opens. */
     public void waitFor(CountDownLatch latch) {
         opened = latch;
     }

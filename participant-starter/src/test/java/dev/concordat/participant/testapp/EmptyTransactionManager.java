@@ -4,7 +4,7 @@ import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 
-/** Local transactions of nothing. */
+/** A transaction manager without a resource. */
 public class EmptyTransactionManager extends AbstractPlatformTransactionManager {
 
     private static final long serialVersionUID = 1L;

@@ -3,7 +3,7 @@ package dev.concordat.participant.testapp;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.service.annotation.PostExchange;
 
-/** Another service as an HTTP interface. */
+/** An HTTP interface client for another service. */
 public interface HotelService {
 
     @PostExchange("/write/{text}")

@@ -6,11 +6,11 @@ import dev.concordat.participant.Propagation;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Global transactions by annotation. */
+/** Runs work in annotated global transactions. */
 @Service
 public class Journeys {
 
-    /** What a test wants done inside. */
+    /** A test's work inside the transaction. */
     public interface Work {
         void run() throws Exception;
     }
@@ -35,20 +35,20 @@ public class Journeys {
         work.run();
     }
 
-    /** The local transaction alone is rolled back by what the global one does not abort on. */
+    /** Rolls back the local transaction on checked exceptions, which do not abort the global one. */
     @Transactional(rollbackFor = Exception.class)
     public void runAllOrNothing(Work work) throws Exception {
         work.run();
     }
 
-    /** Both on one method: the local transaction is the inner one. */
+    /** Has both annotations; the local transaction is the inner one. */
     @GlobalTransactional
     @Transactional
     public void runInBoth(Work work) throws Exception {
         work.run();
     }
 
-    /** As whoever listens to an event after a commit must write it. */
+    /** Uses REQUIRES_NEW for both, as an after-commit event listener must. */
     @GlobalTransactional(propagation = Propagation.REQUIRES_NEW)
     @Transactional(propagation = org.springframework.transaction.annotation.Propagation.REQUIRES_NEW)
     public void runInBothNew(Work work) throws Exception {

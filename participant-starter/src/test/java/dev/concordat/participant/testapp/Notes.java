@@ -54,7 +54,7 @@ public class Notes {
         try {
             jdbc.update("insert into no_such_table values (1)");
         } catch (DataAccessException swallowed) {
-            // What careless code does: the database has failed the whole transaction.
+            // Careless code ignores the error, although the database has failed the whole transaction.
         }
     }
 
@@ -88,6 +88,6 @@ public class Notes {
                 .toList();
     }
 
-    /** Says that a note was written. */
+    /** The event for a written note. */
     public record NoteWritten(String text) {}
 }

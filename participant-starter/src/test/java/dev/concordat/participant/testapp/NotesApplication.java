@@ -9,7 +9,7 @@ import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.service.registry.ImportHttpServices;
 
-/** An ordinary application: nothing in it but the annotation knows of global transactions. */
+/** An ordinary application, whose only reference to global transactions is the annotation. */
 @SpringBootConfiguration
 @EnableAutoConfiguration
 @ImportHttpServices(group = "hotel", types = HotelService.class)

@@ -8,7 +8,7 @@ import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.server.ResponseStatusException;
 
-/** What other services can call. */
+/** Endpoints for other services. */
 @RestController
 public class NotesController {
 

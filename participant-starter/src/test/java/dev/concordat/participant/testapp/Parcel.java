@@ -8,7 +8,7 @@ import jakarta.persistence.TableGenerator;
 import jakarta.persistence.Version;
 import org.jspecify.annotations.Nullable;
 
-/** A JPA entity with a version, whose numbers are drawn from a table. */
+/** A versioned JPA entity whose ids are generated from a table. */
 @Entity
 public class Parcel {
 

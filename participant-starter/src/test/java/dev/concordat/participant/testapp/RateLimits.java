@@ -7,7 +7,7 @@ import javax.sql.DataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Stands for a library that the application lists as independent. Writes notes in each way that libraries do. */
+/** Simulates a library that the application lists as independent. Writes notes in each way that libraries do. */
 public record RateLimits(DataSource dataSource, TransactionTemplate transactions) {
 
     public void inTemplate(String text) {

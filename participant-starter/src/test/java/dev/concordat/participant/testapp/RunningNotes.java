@@ -17,12 +17,12 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.context.ConfigurableApplicationContext;
 
-/** The application, running on a database of its own. */
+/** The test application, running on its own database. */
 public final class RunningNotes implements AutoCloseable {
 
     /**
-     * Left out, unless {@code spring.autoconfigure.exclude} is given: its aspects are matched against every bean, which
-     * takes half of a start.
+     * Excluded unless {@code spring.autoconfigure.exclude} is given, because matching its aspects against every bean
+     * takes half of the startup time.
      */
     public static final String RESILIENCE4J =
             ImportCandidates.load(AutoConfiguration.class, RunningNotes.class.getClassLoader()).getCandidates().stream()
@@ -37,18 +37,18 @@ public final class RunningNotes implements AutoCloseable {
         this.context = context;
     }
 
-    /** With further {@code name=value} properties. */
+    /** Starts the application with additional {@code name=value} properties. */
     public static RunningNotes start(String participant, StubCoordinator coordinator, String... properties) {
         return start(PostgresServer.shared().createDatabase(), participant, coordinator, properties);
     }
 
-    /** On a database that is there already. */
+    /** Starts the application on an existing database. */
     public static RunningNotes start(
             Database database, String participant, StubCoordinator coordinator, String... properties) {
         return start(NotesApplication.class, database, participant, coordinator, properties);
     }
 
-    /** Another application on the same tables. */
+    /** Starts another application on the same tables. */
     public static RunningNotes start(
             Class<?> application,
             Database database,
@@ -105,7 +105,7 @@ public final class RunningNotes implements AutoCloseable {
         return "http://127.0.0.1:" + port() + path;
     }
 
-    /** Notes that are committed. */
+    /** Returns the committed notes. */
     public List<String> notes() {
         return query("select text from note order by text");
     }
@@ -148,7 +148,7 @@ public final class RunningNotes implements AutoCloseable {
         }
     }
 
-    /** Empties the tables and takes away what is prepared. */
+    /** Empties the tables and removes the prepared transactions. */
     public void clear() {
         prepared().forEach(gid -> execute("rollback prepared '" + gid + "'"));
         execute("truncate note, strict_note, concordat_fence");

@@ -23,12 +23,13 @@ import org.postgresql.core.TransactionState;
 import org.springframework.jdbc.datasource.AbstractDataSource;
 
 /**
- * Stands in for a server where a test is about what is made of its answers. A question is known by a piece of its text, the
- * piece that was named last first; what no piece fits has no rows. All that is sent is written down in order.
+ * A fake database server for tests of how its responses are handled. A query is matched by a fragment of its text, and
+ * the most recently scripted fragment wins; an unmatched query returns no rows. Everything that is sent is recorded in
+ * order.
  */
 public final class ScriptedDatabase extends AbstractDataSource {
 
-    /** The server's, of each session. */
+    /** The backend process id of every session. */
     public static final int PROCESS = 7;
 
     private static final List<String> TOLD = List.of(
@@ -54,7 +55,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
     private volatile long started;
     private volatile String ending = "prepare transaction";
 
-    /** {@code state} is the condition that it fails with; null if it answers. */
+    /** A scripted response. {@code state} is the SQLSTATE to fail with, or null to succeed. */
     private record Script(
             String piece,
             List<String> columns,
@@ -64,49 +65,52 @@ public final class ScriptedDatabase extends AbstractDataSource {
 
     private static final Script NOTHING = new Script("", List.of("value"), List.of(), null, false);
 
-    /** Whose connections were opened by this role. */
+    /** Creates a database whose connections log in as this role. */
     public ScriptedDatabase(String login) {
         this.login = login;
     }
 
-    /** What was sent, with COMMIT and ROLLBACK as such. */
+    /** Returns the SQL that was sent, including COMMIT and ROLLBACK. */
     public List<String> sent() {
         return sent;
     }
 
-    /** What has this in its text waits until it is cancelled. */
+    /** Makes statements that contain this text block until they are cancelled. */
     public ScriptedDatabase waitsInVain(String piece) {
         endless = piece;
         return this;
     }
 
-    /** What connections were told besides statements, as the names of methods with their first arguments. */
+    /** Returns the calls on connections other than statements, as method names with their first arguments. */
     public List<String> told() {
         return told;
     }
 
-    /** Which connection has sent the last statement, counted from one. */
+    /** Returns the number of the connection that sent the last statement, counted from one. */
     public int session() {
         return session;
     }
 
-    /** How many connections were ever opened. */
+    /** Returns how many connections were ever opened. */
     public int opened() {
         return opened.get();
     }
 
-    /** Answers with these rows, whose columns are separated by commas; an update has changed as many. */
+    /**
+     * Returns these rows for matching queries, and their count for matching updates. Column names are separated by
+     * commas.
+     */
     public ScriptedDatabase answers(String piece, String columns, Object[]... rows) {
         scripts.add(0, new Script(piece, List.of(columns.split(",")), List.of(rows), null, false));
         return this;
     }
 
-    /** Answers with one value. */
+    /** Returns one value for matching queries. */
     public ScriptedDatabase says(String piece, @Nullable Object value) {
         return answers(piece, "value", new Object[] {value});
     }
 
-    /** Is reached by a pooler, which has given the driver a number of its own: to be said before where it leads. */
+    /** Simulates a pooler, which gives the driver its own process id. Call it before {@link #leadsTo}. */
     public ScriptedDatabase isPooled() {
         process = PROCESS + 1;
         return this;
@@ -118,7 +122,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
         return this;
     }
 
-    /** Says that it is the database with this number on one server, and whom it knows the connection as. */
+    /** Scripts the connection metadata: the database with this oid on a single server, and the connection's role. */
     public ScriptedDatabase leadsTo(long database, String role, boolean standby) {
         return answers(
                 "pg_database d",
@@ -126,20 +130,20 @@ public final class ScriptedDatabase extends AbstractDataSource {
                 new Object[] {"server", database, "db" + database, role, role, false, "0", standby, process, started});
     }
 
-    /** Is found by the doctor with so many slots, of which one is taken, and with the fence. */
+    /** Scripts the startup check: this many slots, one of them taken, and an existing fence table. */
     public ScriptedDatabase hasSlots(int slots) {
         return answers("max_prepared_transactions", "slots,prepared,fence,writable,oldest", new Object[] {
             slots, new String[] {"somebody's"}, true, true, 7L
         });
     }
 
-    /** Fails with this condition each time. */
+    /** Makes matching statements fail with this SQLSTATE every time. */
     public ScriptedDatabase fails(String piece, String state) {
         scripts.add(0, new Script(piece, List.of(), List.of(), state, false));
         return this;
     }
 
-    /** What was named last holds once. */
+    /** Makes the most recent script apply only once. */
     public ScriptedDatabase once() {
         Script last = scripts.remove(0);
         scripts.add(0, new Script(last.piece(), last.columns(), last.rows(), last.state(), true));
@@ -161,7 +165,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
         return script;
     }
 
-    /** What has this in its text ends the transaction that it is in. */
+    /** Makes statements that contain this text end their transaction. */
     public ScriptedDatabase endsTransactionBy(String piece) {
         ending = piece;
         return this;
@@ -177,7 +181,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
         return getConnection();
     }
 
-    /** What the driver knows of a session, as it shows it. */
+    /** The session state that the driver tracks and exposes. */
     private final class Session implements InvocationHandler {
 
         private final DatabaseMetaData metaData =
@@ -296,7 +300,7 @@ public final class ScriptedDatabase extends AbstractDataSource {
         return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
     }
 
-    @SuppressWarnings("ReferenceEquality") // a proxy is itself alone
+    @SuppressWarnings("ReferenceEquality") // a proxy equals only itself
     private static @Nullable Object nothing(Object self, Method method, @Nullable Object @Nullable [] arguments) {
         if (method.getName().equals("equals") && arguments != null) {
             return self == arguments[0];

@@ -19,25 +19,25 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator that records what it is asked and answers as it is told; decides to commit, unless told otherwise. */
+/** A stub coordinator that records its requests and returns scripted responses. By default it decides to commit. */
 public final class StubCoordinator implements AutoCloseable {
 
     /** One request. */
     public record Request(String method, String path, String body, String authorization, String traceparent) {}
 
-    /** One answer; status 0 closes the connection without any, and without seconds it does not say when to come again. */
+    /** One response. Status 0 closes the connection without a response, and without seconds there is no Retry-After. */
     public record Answer(
             int status,
             String contentType,
             String body,
             @Nullable Integer retryAfter) {
 
-        /** Without a word of when to come again. */
+        /** Creates a response without Retry-After. */
         public Answer(int status, String contentType, String body) {
             this(status, contentType, body, null);
         }
 
-        /** As coordinators answer: JSON, and errors as problems. */
+        /** Creates a response as coordinators send it: JSON, with errors as problem details. */
         public Answer(int status, String body) {
             this(status, status < 400 ? "application/json" : "application/problem+json", body);
         }
@@ -53,7 +53,10 @@ public final class StubCoordinator implements AutoCloseable {
         this(null);
     }
 
-    /** With https, for those who show a certificate of an authority that is trusted there; null: by http, for everybody. */
+    /**
+     * Serves HTTPS to clients with a certificate from a CA that {@code tls} trusts. If {@code tls} is null, serves HTTP
+     * to any client.
+     */
     public StubCoordinator(@Nullable SSLContext tls) {
         try {
             InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
@@ -96,28 +99,31 @@ public final class StubCoordinator implements AutoCloseable {
         behaviour = newBehaviour;
     }
 
-    /** Names another one as the leader, in each answer. */
+    /** Names another coordinator as the leader in every response. */
     public void follow(StubCoordinator other) {
         leader = other.url();
     }
 
-    /** Refuses, as a coordinator does that knows of no leader. */
+    /** Rejects the request, as a coordinator without a known leader does. */
     public static Answer refusing(Request request) {
         return new Answer(503, "{\"type\":\"urn:concordat:problem:unavailable\",\"status\":503}");
     }
 
-    /** Refuses for so many seconds, as a coordinator does that has too much to do. */
+    /** Rejects requests for this many seconds, as an overloaded coordinator does. */
     public static Answer overloaded(int seconds) {
         return new Answer(503, "application/problem+json", "{\"type\":\"urn:concordat:problem:overloaded\"}", seconds);
     }
 
-    /** What a proxy answers that lost the way to a coordinator, before or after it passed the request on. */
+    /**
+     * Returns the response of a proxy that lost its connection to a coordinator, before or after it forwarded the
+     * request.
+     */
     public static Answer proxying(Request request) {
         return new Answer(
                 503, "text/plain", "upstream connect error or disconnect/reset before headers. reset reason: overflow");
     }
 
-    /** Decides as asked, with participants that are as quick, and knows no outcome. */
+    /** Decides as requested, reports commits as already completed, and returns no outcomes to inquiries. */
     public static Answer committing(Request request) {
         if (request.path().endsWith("/commit")) {
             return new Answer(200, "{\"status\":\"committed\",\"decision\":\"commit\"}");
@@ -128,7 +134,7 @@ public final class StubCoordinator implements AutoCloseable {
         return new Answer(200, request.path().endsWith("/outcomes") ? "{\"outcomes\":[]}" : "{}");
     }
 
-    /** Subjects of the certificates that were shown, one for each request. */
+    /** Returns the subjects of the client certificates, one for each request. */
     public List<String> subjects() {
         return List.copyOf(subjects);
     }

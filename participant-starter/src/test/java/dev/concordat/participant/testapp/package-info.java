@@ -1,4 +1,4 @@
-/** A small service over a real database, and the coordinator that it talks to; used by the tests of all packages. */
+/** A small service with a real database, and a stub coordinator for it; used by the tests of all packages. */
 @NullMarked
 package dev.concordat.participant.testapp;
 

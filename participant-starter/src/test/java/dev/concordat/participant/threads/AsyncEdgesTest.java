@@ -21,12 +21,12 @@ import org.springframework.core.task.support.TaskExecutorAdapter;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 
-/** Asynchronous work that is rejected, cancelled or fails. */
+/** Tests asynchronous work that is rejected, is cancelled or fails. */
 @Timeout(20)
 @SuppressWarnings("try")
 class AsyncEdgesTest {
 
-    /** What has an asynchronous method, and one that is not. */
+    /** A bean with one asynchronous and one synchronous method. */
     interface Desk {
         CompletableFuture<String> later();
 
@@ -62,7 +62,7 @@ class AsyncEdgesTest {
     }
 
     @Test
-    void aRejectionLeavesTheCallersThreadAsItWas() {
+    void rejectionRestoresTheCallersThread() {
         Desk desk = desk(task -> {
             throw new RejectedExecutionException("full");
         });
@@ -73,7 +73,7 @@ class AsyncEdgesTest {
     }
 
     @Test
-    void aFailureLeavesTheThreadThatDidTheWorkAsItWas() {
+    void failureRestoresTheWorkerThread() {
         Desk desk = desk(given::add);
         try (BranchScope.Binding bound = scope.bind()) {
             var unused = desk.later();
@@ -86,7 +86,7 @@ class AsyncEdgesTest {
     }
 
     @Test
-    void whatIsCancelledBeforeItBeganIsNotWaitedFor() {
+    void workCancelledBeforeItStartsIsNotAwaited() {
         Desk desk = desk(given::add);
         try (BranchScope.Binding bound = scope.bind()) {
             desk.later().cancel(true);
@@ -98,7 +98,7 @@ class AsyncEdgesTest {
     }
 
     @Test
-    void aMethodThatIsNotAsynchronousIsHandedToNobody() {
+    void synchronousMethodPropagatesNoContext() {
         Desk desk = desk(given::add);
         try (BranchScope.Binding bound = scope.bind()) {
             assertThat(desk.now()).isEqualTo("now");

@@ -27,7 +27,7 @@ import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 @Timeout(60)
 class AsyncPostProcessorTest {
 
-    /** What has an asynchronous method, and one that is not. */
+    /** A bean with one asynchronous and one synchronous method. */
     interface Desk {
         CompletableFuture<Optional<BranchScope>> later();
 
@@ -69,7 +69,7 @@ class AsyncPostProcessorTest {
     }
 
     @Test
-    void anAsynchronousMethodRunsInTheScopeAndTheThreadIsLeftAsItWas() throws Exception {
+    void asyncMethodRunsInTheScopeAndRestoresTheThread() throws Exception {
         Desk desk = processed(proxy(new SimpleAsyncTaskExecutor()).getProxy());
         CompletableFuture<Optional<BranchScope>> later;
         try (BranchScope.Binding bound = scope.bind()) {
@@ -83,7 +83,7 @@ class AsyncPostProcessorTest {
     }
 
     @Test
-    void anExecutorThatRunsItAtOnceFindsNoScopeButTheOneHandedOver() throws Exception {
+    void sameThreadExecutorSeesOnlyThePropagatedScope() throws Exception {
         Desk desk = processed(proxy(new TaskExecutorAdapter(Runnable::run)).getProxy());
         try (BranchScope.Binding bound = scope.bind()) {
             assertThat(desk.later().get(30, TimeUnit.SECONDS)).containsSame(scope);
@@ -93,7 +93,7 @@ class AsyncPostProcessorTest {
     }
 
     @Test
-    void workThatIsNotAcceptedIsNotWaitedFor() {
+    void rejectedWorkIsNotAwaited() {
         Desk desk = processed(proxy(new TaskExecutorAdapter(task -> {
                     throw new RejectedExecutionException("full");
                 }))
@@ -107,7 +107,7 @@ class AsyncPostProcessorTest {
     }
 
     @Test
-    void aProxyIsSurroundedOnceAlsoWithinAnotherOne() throws Exception {
+    void proxyIsAdvisedOnceEvenWhenNested() throws Exception {
         Object inner = proxy(new SimpleAsyncTaskExecutor()).getProxy();
         ProxyFactory outer = new ProxyFactory(inner);
         Object proxy = outer.getProxy();
@@ -123,7 +123,7 @@ class AsyncPostProcessorTest {
     }
 
     @Test
-    void whatIsNotAsynchronousIsLeftAlone() {
+    void synchronousBeanIsUnchanged() {
         ProxyFactory factory = new ProxyFactory(new RealDesk());
         Object proxy = factory.getProxy();
 
@@ -133,7 +133,7 @@ class AsyncPostProcessorTest {
     }
 
     @Test
-    void aProxyThatCannotBeSurroundedIsSaidSo() {
+    void proxyThatCannotBeAdvisedIsReported() {
         ProxyFactory factory = proxy(new SimpleAsyncTaskExecutor());
         factory.setFrozen(true);
         Object proxy = factory.getProxy();

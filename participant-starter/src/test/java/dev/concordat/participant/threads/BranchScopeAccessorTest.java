@@ -46,7 +46,7 @@ class BranchScopeAccessorTest {
     }
 
     @Test
-    void bringsBackTheScopeThatWasThere() {
+    void restoresThePreviousScope() {
         BranchScope other = scope();
         try (BranchScope.Binding bound = scope.bind()) {
             accessor.setValue(other);

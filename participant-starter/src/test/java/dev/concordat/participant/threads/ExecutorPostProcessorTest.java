@@ -83,7 +83,7 @@ class ExecutorPostProcessorTest {
 
     @ParameterizedTest
     @MethodSource("executors")
-    void whatAnExecutorIsGivenIsInTheScope(TaskExecutor executor) throws Exception {
+    void executorTasksRunInTheScope(TaskExecutor executor) throws Exception {
         assertThat(processor.postProcessAfterInitialization(executor, "other")).isSameAs(executor);
 
         assertThat(inScope(executor, BranchScope::current)).containsSame(scope);
@@ -92,7 +92,7 @@ class ExecutorPostProcessorTest {
 
     @ParameterizedTest
     @MethodSource("schedulers")
-    void whatASchedulerIsGivenStaysOutsideAndMayNotWriteWhileTheScopeIsOpen(TaskExecutor scheduler) throws Exception {
+    void schedulerTasksStayOutsideAndCannotWriteWhileTheScopeIsOpen(TaskExecutor scheduler) throws Exception {
         processor.postProcessAfterInitialization(scheduler, "other");
 
         assertThat(inScope(scheduler, BranchScope::current)).isEmpty();
@@ -107,9 +107,9 @@ class ExecutorPostProcessorTest {
 
     @ParameterizedTest
     @MethodSource("schedulers")
-    void whatIsScheduledMayNotWriteWhileTheScopeIsOpenEither(TaskExecutor scheduler) throws Exception {
+    void scheduledTasksCannotWriteWhileTheScopeIsOpen(TaskExecutor scheduler) throws Exception {
         TaskScheduler processed = (TaskScheduler) processor.postProcessAfterInitialization(scheduler, "other");
-        // Its threads are there, as a rule, and know nothing of the scope.
+        // The scheduler's threads usually exist already and know nothing of the scope.
         FutureTask<Void> earlier = new FutureTask<>(() -> null);
         var unusedEarlier = processed.schedule(earlier, Instant.now());
         earlier.get(30, TimeUnit.SECONDS);
@@ -130,13 +130,13 @@ class ExecutorPostProcessorTest {
 
     @ParameterizedTest
     @MethodSource("schedulers")
-    void whoAsksForASchedulerOfItsKindStillGetsIt(TaskExecutor scheduler) {
+    void schedulerKeepsItsType(TaskExecutor scheduler) {
         assertThat(processor.postProcessAfterInitialization(scheduler, "other")).isInstanceOf(scheduler.getClass());
     }
 
     @ParameterizedTest
     @MethodSource("executors")
-    void whatIsExcludedByNameIsLeftAlone(TaskExecutor executor) throws Exception {
+    void excludedExecutorIsUnchanged(TaskExecutor executor) throws Exception {
         processor.postProcessAfterInitialization(executor, "mine");
 
         assertThat(inScope(executor, BranchScope::strayedFrom))
@@ -147,7 +147,7 @@ class ExecutorPostProcessorTest {
     }
 
     @Test
-    void aDecoratorThatWasThereRunsInsideTheScope() throws Exception {
+    void existingDecoratorRunsInsideTheScope() throws Exception {
         List<Optional<BranchScope>> seen = new ArrayList<>();
         SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor();
         executor.setTaskDecorator(task -> () -> {
@@ -162,7 +162,7 @@ class ExecutorPostProcessorTest {
     }
 
     @Test
-    void whatIsProcessedTwiceIsDecoratedOnce() throws Exception {
+    void executorProcessedTwiceIsDecoratedOnce() throws Exception {
         List<Integer> runs = new ArrayList<>();
         SimpleAsyncTaskExecutor executor = new SimpleAsyncTaskExecutor();
         executor.setTaskDecorator(task -> {

@@ -20,7 +20,7 @@ import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
-/** What is scheduled inside of a transaction for later may not write as long as it is open, whichever thread does it. */
+/** Tests that work scheduled inside a transaction cannot write while the transaction is open, on any thread. */
 class SchedulersTest {
 
     private final BranchScope scope = new BranchScope(
@@ -53,7 +53,7 @@ class SchedulersTest {
     }
 
     @Test
-    void ofAPool() throws Exception {
+    void threadPoolSchedulerRefusesWrites() throws Exception {
         ThreadPoolTaskScheduler scheduler = new ThreadPoolTaskScheduler();
         scheduler.initialize();
         try {
@@ -64,7 +64,7 @@ class SchedulersTest {
     }
 
     @Test
-    void ofAnExecutorOfTheApplicationsOwn() throws Exception {
+    void schedulerOnACustomExecutorRefusesWrites() throws Exception {
         refusesToWrite(new ConcurrentTaskScheduler(threads));
     }
 }

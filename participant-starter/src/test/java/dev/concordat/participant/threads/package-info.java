@@ -1,4 +1,4 @@
-/** Tests of the scope on other threads. */
+/** Tests of propagating the scope to other threads. */
 @NullMarked
 package dev.concordat.participant.threads;
 

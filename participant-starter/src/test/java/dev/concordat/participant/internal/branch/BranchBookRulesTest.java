@@ -17,7 +17,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Rules of the book that {@link BranchRegistryTest} passes by: failed calls, what may be prepared, and bounds. */
+/**
+ * Tests the branch registry's rules that {@link BranchRegistryTest} does not cover: failed calls, possibly prepared
+ * branches, and limits.
+ */
 class BranchBookRulesTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");
@@ -39,7 +42,7 @@ class BranchBookRulesTest {
     class ACallThatFailed {
 
         @Test
-        void cannotSpeakForBranchesThatAreNotItsOwn() {
+        void cannotReportBranchesOfOtherCalls() {
             BranchId call = book.openCall();
 
             assertThatIllegalArgumentException().isThrownBy(() -> book.failed(call, header("2", Vote.PREPARED)));
@@ -48,7 +51,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void endsAndEndsOnce() {
+        void endsExactlyOnce() {
             BranchId call = book.openCall();
             book.failed(call, new BranchesHeader(List.of()));
 
@@ -58,7 +61,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void leavesNothingToTellThatHasOnlyRead() {
+        void needsNoAbortIfItOnlyRead() {
             book.failed(book.openCall(), header("1", Vote.READ_ONLY));
 
             assertThat(book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
@@ -69,7 +72,7 @@ class BranchBookRulesTest {
     class WhatACaller {
 
         @Test
-        void hasOpenIsACallAndNoLocalTransaction() {
+        void openLocalTransactionIsNotAnOpenCall() {
             BranchId local = book.openLocal();
             BranchId call = book.openCall();
 
@@ -79,7 +82,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void hasGivenOutIsNotNothing() {
+        void registryWithAnOpenCallIsNotEmpty() {
             assertThat(book.isEmpty()).isTrue();
             BranchId call = book.openCall();
             assertThat(book.isEmpty()).isFalse();
@@ -87,7 +90,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void hasSealedTakesNothingMore() {
+        void sealedRegistryAcceptsNothingMore() {
             assertThat(book.isSealed()).isFalse();
             book.seal();
             assertThat(book.isSealed()).isTrue();
@@ -96,13 +99,13 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void worksForIsItsOwnBranch() {
+        void registryOfACallKnowsItsOwnBranch() {
             assertThat(BranchRegistry.ofCall(new BranchId("4"), BANK).own()).contains(new BranchId("4"));
             assertThat(book.own()).isEmpty();
         }
 
         @Test
-        void hasPreparedItselfIsKnownByName() {
+        void registryListsOnlyLocallyPreparedBranches() {
             BranchId prepared = book.openLocal();
             book.voted(prepared, Vote.PREPARED);
             book.voted(book.openLocal(), Vote.READ_ONLY);
@@ -121,7 +124,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void ofNothingThatMayBePreparedNeedsNotBeTold() {
+        void isNotSentIfNothingMayBePrepared() {
             book.voted(book.openLocal(), Vote.READ_ONLY);
             book.rolledBack(book.openLocal());
             book.answered(book.openCall(), new BranchesHeader(List.of()));
@@ -131,7 +134,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void ofACallWithoutANameThatGotLostMustBeTold() {
+        void isSentAfterALostCallToAnUnknownParticipant() {
             tolerant.lost(tolerant.openCall(), null, "no answer");
 
             assertThat(abort(tolerant))
@@ -139,14 +142,14 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void ofWhatIsPreparedMustBeTold() {
+        void isSentForAPreparedBranch() {
             book.answered(book.openCall(), PREPARED);
 
             assertThat(abort(book).mustBeTold()).isTrue();
         }
 
         @Test
-        void ofAFailedCallThatHadPreparedMustBeTold() {
+        void isSentForAFailedCallThatHadPrepared() {
             book.failed(book.openCall(), PREPARED);
 
             assertThat(abort(book))
@@ -155,7 +158,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void ofARefusedPrepareNamesItAsItMayHaveBeenPreparedAfterAll() {
+        void listsARefusedBranchBecauseItMayBePrepared() {
             book.voted(book.openLocal(), Vote.REFUSED);
 
             assertThat(book.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
@@ -165,7 +168,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void ofAnOpenLocalTransactionNamesIt() {
+        void listsAnOpenLocalTransaction() {
             book.openLocal();
 
             assertThat(abort(book).branches()).containsExactly(named("1", "bank"));
@@ -186,7 +189,7 @@ class BranchBookRulesTest {
         private final LocalWork work = new LocalWork("Notes.write", false);
 
         @Test
-        void leavesARefusedAttemptToBeToldOfTheAbort() {
+        void refusedAttemptStillNeedsAnAbort() {
             book.voted(book.openLocal(), Vote.REFUSED, work, "full");
             book.voted(book.openLocal(), Vote.READ_ONLY, work, "");
 
@@ -194,7 +197,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void leavesNothingOfAnAttemptThatWasRolledBack() {
+        void rolledBackAttemptLeavesNothing() {
             book.rolledBack(book.openLocal(), work);
             book.voted(book.openLocal(), Vote.READ_ONLY, work, "");
 
@@ -203,7 +206,7 @@ class BranchBookRulesTest {
     }
 
     @Test
-    void whatHasOnlyReadMayBeLeftAfterTheEnd() {
+    void readOnlyBranchMayEndAfterTheRegistryIsSealed() {
         BranchRegistry book = BranchRegistry.ofInitiator(BANK, false);
         BranchId read = book.openLocal();
         book.seal();
@@ -217,7 +220,7 @@ class BranchBookRulesTest {
     class Reports {
 
         @Test
-        void ofAFailureNameWhatMayBePreparedAndNotWhatHasOnlyRead() {
+        void failureReportListsOnlyPossiblyPreparedBranches() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
             call.voted(call.openLocal(), Vote.READ_ONLY);
             call.answered(call.openCall(), header("4.1", Vote.READ_ONLY));
@@ -234,7 +237,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void endTheBook() {
+        void reportingSealsTheRegistry() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
             call.reportFailure(List.of());
 
@@ -242,7 +245,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void ofARefusalSayItsCauseAndTheNote() {
+        void refusalReportIncludesTheCauseAndTheNote() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
             call.note("the disk is slow");
             call.voted(call.openLocal(), Vote.REFUSED, LocalWork.UNKNOWN, "its time was up");
@@ -262,7 +265,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void aCommitTakesAsManyAsTheContractAllows() {
+        void commitAcceptsTheMaximumNumberOfBranches() {
             fill(book);
 
             assertThat(book.conclusion())
@@ -271,7 +274,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void whatIsHeldOpenCountsToo() {
+        void heldBranchesCountTowardTheLimit() {
             BranchId call = book.openCall();
             book.answered(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
             fill(book);
@@ -287,7 +290,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void readOnlyBranchesDoNotCountAndMakeRoomInCommitAndAbort() {
+        void readOnlyBranchesDoNotCountAndAreDroppedFromFullLists() {
             read(book, 70);
             fill(book);
             read(book, 70);
@@ -343,7 +346,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void workInWhatIsHeldOpenIsNoBranchOfItsOwn() {
+        void workInAHeldTransactionIsNotASeparateBranch() {
             BranchId first = book.openLocal();
             book.joined(first, first, "i-1", LocalWork.UNKNOWN);
             for (int i = 0; i < 2 * Limits.MAX_BRANCHES; i++) {
@@ -356,7 +359,7 @@ class BranchBookRulesTest {
         }
 
         @Test
-        void oneMoreThatACallBroughtMakesItAbort() {
+        void callThatExceedsTheBranchLimitCausesAnAbort() {
             for (int i = 1; i < Limits.MAX_BRANCHES; i++) {
                 book.voted(book.openLocal(), Vote.PREPARED);
             }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every order meets every evidence. */
+/** Tests every combination of order and evidence. */
 class BranchMachineTest {
 
     private static final BranchEvidence PREPARED = new BranchEvidence.Prepared();
@@ -39,7 +39,7 @@ class BranchMachineTest {
 
     @ParameterizedTest
     @MethodSource("table")
-    void evidenceAndOrderGiveTheMove(Order order, BranchEvidence evidence, Object expected) {
+    void evidenceAndOrderDetermineTheMove(Order order, BranchEvidence evidence, Object expected) {
         BranchAction move = BranchMachine.next(order, evidence);
 
         if (move instanceof BranchAction.Answer answer) {
@@ -57,7 +57,7 @@ class BranchMachineTest {
     }
 
     @Test
-    void followingTheMovesAlwaysEndsInAnAnswer() {
+    void followingTheMovesAlwaysEndsInAResult() {
         for (Order order : Order.values()) {
             for (BranchEvidence start : List.of(PREPARED, COMMITTED, ABORTED, NOTHING)) {
                 BranchEvidence evidence = start;

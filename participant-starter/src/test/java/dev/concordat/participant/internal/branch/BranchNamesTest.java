@@ -11,14 +11,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whose branch a prepared transaction is, told by its name alone; our own names have {@link GidTest}. */
+/**
+ * Tests identifying any participant's branch from the name of its prepared transaction. {@link GidTest} covers this
+ * participant's names.
+ */
 class BranchNamesTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
     private static final BranchKey KEY = new BranchKey(ID, new BranchId("1.2"));
 
     @Test
-    void anyParticipantsNameTellsItsBranch() {
+    void parsesTheBranchFromAnyParticipantsGid() {
         Gid.Owner other = new Gid.Owner("elsewhere", new ParticipantName("ledger"));
 
         assertThat(Gid.branchOf(new Gid(other, KEY, Duration.ZERO).format())).contains(KEY);
@@ -34,12 +37,12 @@ class BranchNamesTest {
                 "concordat:cluster:no-transaction:1:bank:0",
                 "concordat:cluster:00000000000000000000000000:no branch:bank:0"
             })
-    void whatIsNoNameOfABranchTellsNone(String name) {
+    void foreignGidYieldsNoBranch(String name) {
         assertThat(Gid.branchOf(name)).isEmpty();
     }
 
     @Test
-    void aBranchIsSaidByItsTransactionAndItsName() {
+    void describesABranchByTransactionAndName() {
         assertThat(KEY).hasToString(ID + "/1.2");
     }
 }

@@ -41,7 +41,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void amongSeveralDatabasesTheNameOfABranchEndsWithItsOwn() {
+    void branchNameEndsWithTheDatabaseTagIfThereAreSeveral() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
         assertThat(call.openLocalIn("da")).hasToString("4.da");
@@ -53,7 +53,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void theCallerHasGivenOutANameForTheFirstOfThemOnly() {
+    void onlyTheFirstLocalTransactionHasACallerAssignedName() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
         assertThat(call.givenOut(call.openLocalIn("da"), "da")).contains(new BranchId("4"));
@@ -62,7 +62,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void preparedAndReadOnlyBranchesAreCarriedToTheCommit() {
+    void preparedAndReadOnlyBranchesAreListedInTheCommit() {
         book.voted(book.openLocal(), Vote.PREPARED);
         book.answered(
                 book.openCall(),
@@ -86,7 +86,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void aRefusalDoomsTheTransaction() {
+    void refusalMarksTheTransactionRollbackOnly() {
         book.voted(book.openLocal(), Vote.PREPARED);
         book.answered(book.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
 
@@ -100,7 +100,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void aLostCallDoomsTheTransactionAndIsNamedIfItsParticipantIsKnown() {
+    void lostCallForcesAnAbortAndIsListedIfItsParticipantIsKnown() {
         book.lost(book.openCall(), LEDGER, "no answer");
         book.lost(book.openCall(), null, "no answer either");
 
@@ -112,7 +112,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void whatIsStillOpenAtTheEndDoomsTheTransactionAndCanNoLongerVote() {
+    void branchStillOpenAtTheEndForcesAnAbortAndCannotVote() {
         BranchId open = book.openLocal();
 
         assertThat(book.conclusion()).isInstanceOf(Conclusion.Abort.class);
@@ -131,7 +131,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void anAnswerCannotSpeakForBranchesThatAreNotItsOwn() {
+    void responseCannotReportBranchesOfOtherCalls() {
         book.voted(book.openLocal(), Vote.PREPARED);
         BranchId call = book.openCall();
 
@@ -143,7 +143,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void aParticipantReportsADoomedContextAsItsOwnRefusal() {
+    void participantReportsRollbackOnlyAsItsOwnRefusal() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
         call.voted(call.openLocal(), Vote.PREPARED);
         call.lost(call.openCall(), LEDGER, "no answer");
@@ -157,7 +157,7 @@ class BranchRegistryTest {
     class ACallThatFailed {
 
         @Test
-        void isInNoListOfACommitWhateverItVoted() {
+        void isLeftOutOfTheCommitRegardlessOfItsVote() {
             book.voted(book.openLocal(), Vote.PREPARED);
             book.failed(book.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
 
@@ -166,7 +166,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void isNamedInAnAbort() {
+        void isListedInAnAbort() {
             book.failed(
                     book.openCall(),
                     header("\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
@@ -178,7 +178,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void isToldOfWhereThereIsNothingElse() {
+        void isAbortedWhenThereIsNothingToCommit() {
             book.failed(book.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
 
             assertThat(book.conclusion())
@@ -186,7 +186,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void inTheMiddleIsNotReportedUnderASuccess() {
+        void isLeftOutOfAnIntermediateCallersSuccessReport() {
             BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
             call.voted(call.openLocal(), Vote.PREPARED);
             call.failed(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=refused"));
@@ -201,7 +201,7 @@ class BranchRegistryTest {
         private final BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
 
         @Test
-        void nothingThatIsGoneAndTheRestAsRefused() {
+        void omitsRolledBackBranchesAndListsTheRestAsRefused() {
             call.voted(call.openLocal(), Vote.PREPARED);
             call.answered(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=prepared"));
             call.voted(call.openLocal(), Vote.READ_ONLY);
@@ -213,7 +213,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void whatCouldNotBeRolledBack() {
+        void listsBranchesThatCouldNotBeRolledBack() {
             call.voted(call.openLocal(), Vote.PREPARED);
             call.openLocal();
 
@@ -228,7 +228,7 @@ class BranchRegistryTest {
         private final LocalWork booking = new LocalWork("Rooms.book", false);
 
         @Test
-        void makesTheCommitFailAndIsNamed() {
+        void failsTheCommitAndIsNamed() {
             book.voted(book.openLocal(), Vote.PREPARED);
             book.rolledBack(book.openLocal(), booking);
 
@@ -240,7 +240,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void isMadeGoodForByALaterAttemptOfTheSame() {
+        void isSupersededByARetryOfTheSameWork() {
             book.rolledBack(book.openLocal(), booking);
             book.voted(book.openLocal(), Vote.REFUSED, booking, "too late");
             book.voted(book.openLocal(), Vote.PREPARED, booking, "");
@@ -250,7 +250,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void isNotMadeGoodForByOtherWork() {
+        void isNotSupersededByOtherWork() {
             book.rolledBack(book.openLocal(), booking);
             book.voted(book.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
 
@@ -258,7 +258,7 @@ class BranchRegistryTest {
         }
 
         @Test
-        void isNotMadeGoodForByAnEarlierSuccessNorByWorkThatHasNoName() {
+        void isNotSupersededByAnEarlierSuccessOrUnnamedWork() {
             book.voted(book.openLocal(), Vote.PREPARED, booking, "");
             book.rolledBack(book.openLocal(), booking);
             BranchRegistry nameless = BranchRegistry.ofInitiator(BANK, false);
@@ -288,7 +288,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void whatIsLostAfterTheEndChangesNothing() {
+    void callLostAfterTheEndChangesNothing() {
         BranchId call = book.openCall();
         book.seal();
         book.lost(call, LEDGER, "late");
@@ -297,7 +297,7 @@ class BranchRegistryTest {
     }
 
     @Test
-    void thereIsABoundToTheNumberOfBranches() {
+    void limitsTheNumberOfBranches() {
         for (int i = 0; i < 64; i++) {
             book.voted(book.openLocal(), Vote.PREPARED);
         }

@@ -26,7 +26,7 @@ class ConversationTest {
     }
 
     @Test
-    void callsWorkOneAfterTheOther() {
+    void callsRunSequentially() {
         assertThat(conversation.enter(call("1"))).isEqualTo(new Admission.Entered());
         assertThat(conversation.enter(call("2"))).isEqualTo(new Admission.Wait());
 
@@ -38,7 +38,7 @@ class ConversationTest {
     }
 
     @Test
-    void aCallThatAnotherMadeWorksInsideOfIt() {
+    void nestedCallRunsInsideItsCaller() {
         conversation.enter(call("1"));
 
         assertThat(conversation.enter(call("1.1.1"))).isEqualTo(new Admission.Entered());
@@ -50,14 +50,14 @@ class ConversationTest {
     }
 
     @Test
-    void aNameThatOnlyBeginsAlikeIsNotInside() {
+    void nameWithACommonPrefixIsNotNested() {
         conversation.enter(call("1"));
 
         assertThat(conversation.enter(call("11"))).isEqualTo(new Admission.Wait());
     }
 
     @Test
-    void everyCallIsInsideOfTheInitiator() {
+    void everyCallIsNestedInTheInitiator() {
         conversation.enter(INITIATOR);
 
         assertThat(conversation.enter(call("2.1"))).isEqualTo(new Admission.Entered());
@@ -66,14 +66,14 @@ class ConversationTest {
     }
 
     @Test
-    void theInitiatorWaitsForACallThatIsAtWork() {
+    void initiatorWaitsForAnActiveCall() {
         conversation.enter(call("2"));
 
         assertThat(conversation.enter(INITIATOR)).isEqualTo(new Admission.Wait());
     }
 
     @Test
-    void aCallThatComesTwiceIsRefusedAndSpoilsTheVote() {
+    void duplicateCallIsRejectedAndForcesARefusedVote() {
         works(call("1"));
         works(call("2"));
 
@@ -84,7 +84,7 @@ class ConversationTest {
     }
 
     @Test
-    void aCallThatWasUndoneMayComeAgain() {
+    void undoneCallMayBeRetried() {
         works(call("1"));
         conversation.enter(call("2"));
         conversation.leave(call("2"), false);
@@ -95,7 +95,7 @@ class ConversationTest {
     }
 
     @Test
-    void theInitiatorComesAsOftenAsItLikes() {
+    void initiatorMayEnterRepeatedly() {
         works(INITIATOR);
         works(INITIATOR);
 
@@ -103,7 +103,7 @@ class ConversationTest {
     }
 
     @Test
-    void whoLeavesWhileSomebodyIsInsideOfItSpoilsTheVote() {
+    void leavingDuringANestedCallForcesARefusedVote() {
         conversation.enter(call("1"));
         conversation.enter(call("1.1"));
         conversation.leave(call("1"), true);
@@ -112,12 +112,12 @@ class ConversationTest {
     }
 
     @Test
-    void onlyWhoIsInsideCanLeave() {
+    void onlyAnActiveCallCanLeave() {
         assertThatIllegalStateException().isThrownBy(() -> conversation.leave(call("1"), true));
     }
 
     @Test
-    void nobodyComesInBehindTheQuestion() {
+    void noCallEntersAfterTheVoteRequest() {
         works(call("1"));
 
         assertThat(conversation.ask()).isEqualTo(new Asked.Prepare());
@@ -127,14 +127,14 @@ class ConversationTest {
     }
 
     @Test
-    void aQuestionWhileACallIsAtWorkIsRefused() {
+    void voteRequestDuringAnActiveCallIsRefused() {
         conversation.enter(call("1"));
 
         assertThat(conversation.ask()).isEqualTo(new Asked.RollBack("a call was still running in it"));
     }
 
     @Test
-    void itVotesOnceAndSaysTheSameEverAfter() {
+    void votesOnceAndRepeatsTheSameVote() {
         works(call("1"));
         conversation.ask();
         conversation.voted(Vote.READ_ONLY);
@@ -144,7 +144,7 @@ class ConversationTest {
     }
 
     @Test
-    void itIsNotPreparedTwiceIfTheQuestionComesBeforeTheVote() {
+    void secondVoteRequestDuringPrepareDoesNotPrepareAgain() {
         works(call("1"));
 
         assertThat(conversation.ask()).isEqualTo(new Asked.Prepare());
@@ -152,7 +152,7 @@ class ConversationTest {
     }
 
     @Test
-    void whatHasEndedCannotVote() {
+    void endedConversationCannotVote() {
         works(call("1"));
 
         assertThat(conversation.end("its time is up")).isTrue();
@@ -162,7 +162,7 @@ class ConversationTest {
     }
 
     @Test
-    void whatHasBeenAskedIsNotEndedBesides() {
+    void conversationCannotBeEndedAfterTheVoteRequest() {
         works(call("1"));
         conversation.ask();
 

@@ -17,7 +17,7 @@ class GidTest {
             new BranchKey(new TransactionId("01M3250V000000000000000000"), new BranchId("2.1"));
 
     @Test
-    void aNameIsReadAsItWasWritten() {
+    void formattedNameParsesToTheSameValue() {
         Gid gid = new Gid(OWNER, KEY, Duration.ofMillis(29_950));
 
         assertThat(gid.format()).isEqualTo("concordat:concordat:01M3250V000000000000000000:2.1:bank-a:29950");
@@ -35,7 +35,7 @@ class GidTest {
     }
 
     @Test
-    void whatIsNotOursIsNotRead() {
+    void foreignNameIsNotParsed() {
         for (String foreign : new String[] {
             "",
             "x",
@@ -71,7 +71,7 @@ class GidTest {
     }
 
     @Test
-    void whatCouldLeaveALiteralIsRefused() {
+    void rejectsCharactersThatCouldEscapeASqlLiteral() {
         assertThatIllegalArgumentException().isThrownBy(() -> new Gid.Owner("o'hara", new ParticipantName("bank")));
         assertThatIllegalArgumentException().isThrownBy(() -> new Gid(OWNER, KEY, Duration.ofMillis(-1)));
     }

@@ -12,7 +12,7 @@ import dev.concordat.protocol.Vote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is held open, in the book of whoever has heard of it. */
+/** Tests how the branch registry of a caller or participant tracks held branches. */
 class HeldBranchesTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");
@@ -33,7 +33,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void isCarriedToTheCommitWithoutAVoteAndOnceForAllItsCalls() {
+    void heldBranchIsListedOnceInTheCommitWithoutAVote() {
         book.answered(book.openCall(), held("1", "i-1"));
         book.answered(book.openCall(), held("1", "i-1"));
 
@@ -42,7 +42,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void byTwoInstancesUnderOneNameDooms() {
+    void sameBranchHeldByTwoInstancesForcesAnAbort() {
         book.answered(book.openCall(), held("1", "i-1"));
         book.answered(book.openCall(), held("1", "i-2"));
 
@@ -51,7 +51,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void byACallThatFailedAloneIsLeftOutAndToldOfTheAbort() {
+    void branchHeldOnlyByAFailedCallIsLeftOutAndAborted() {
         book.failed(book.openCall(), held("1", "i-1"));
 
         assertThat(book.rollbackOnly()).isEmpty();
@@ -59,7 +59,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void withWorkOfACallThatFailedDoomsWhicheverCameFirst() {
+    void heldBranchWithFailedWorkForcesAnAbortInEitherOrder() {
         book.answered(book.openCall(), held("1", "i-1"));
         book.failed(book.openCall(), held("1", "i-1"));
         assertThat(cause().reason()).isEqualTo("held-with-failed-work");
@@ -72,7 +72,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void whereACallGotLostDooms() {
+    void lostCallToAHoldingParticipantForcesAnAbort() {
         BranchRegistry tolerant = BranchRegistry.ofInitiator(BANK, true);
         tolerant.answered(tolerant.openCall(), held("1", "i-1"));
         tolerant.lost(tolerant.openCall(), LEDGER, "no answer");
@@ -84,7 +84,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void mustBeToldOfAnAbort() {
+    void abortIsSentForAHeldBranch() {
         book.answered(book.openCall(), held("1", "i-1"));
         book.setRollbackOnly("why", "because");
 
@@ -94,7 +94,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void thatWasLeftOutMustBeToldOfAnAbortToo() {
+    void abortIsSentForALeftOutHeldBranch() {
         book.failed(book.openCall(), held("1", "i-1"));
         book.setRollbackOnly("why", "because");
 
@@ -104,7 +104,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void byThisInstanceIsReportedUnderASuccessAndNotUnderAnError() {
+    void locallyHeldBranchIsReportedOnSuccessButNotOnError() {
         BranchRegistry good = BranchRegistry.ofCall(new BranchId("4"), BANK);
         good.joined(good.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
         good.answered(good.openCall(), held("4.1", "i-2"));
@@ -120,7 +120,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void thatWasLeftOutIsReportedUnderAnErrorToo() {
+    void leftOutHeldBranchIsAlsoReportedOnError() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), BANK);
         call.failed(call.openCall(), held("4.1", "i-2"));
 
@@ -129,7 +129,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void byThisInstanceAndAnotherDooms() {
+    void branchHeldLocallyAndByAnotherInstanceForcesAnAbort() {
         BranchRegistry call = BranchRegistry.ofCall(new BranchId("4"), LEDGER);
         call.answered(call.openCall(), held("4", "i-2"));
         call.joined(call.openLocal(), new BranchId("4"), "i-1", LocalWork.UNKNOWN);
@@ -138,7 +138,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void thatTakesWorkMakesGoodForAnEarlierAttemptOfIt() {
+    void joiningAHeldBranchSupersedesAnEarlierAttempt() {
         LocalWork work = new LocalWork("Notes.write", false);
         book.rolledBack(book.openLocal(), work);
         BranchId second = book.openLocal();
@@ -149,7 +149,7 @@ class HeldBranchesTest {
     }
 
     @Test
-    void endsTheLocalTransactionThatStandsInIt() {
+    void joiningAHeldBranchEndsTheLocalTransaction() {
         BranchId local = book.openLocal();
         book.joined(local, local, "i-1", LocalWork.UNKNOWN);
 

@@ -12,7 +12,7 @@ import dev.concordat.protocol.Vote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A branch that a nested call left prepared gets a decision, although the initiator knows no branch. */
+/** Tests that a branch left prepared by a nested call gets a decision, although the initiator knows no branch. */
 class LeftOutBranchesTest {
 
     private final BranchRegistry initiator = BranchRegistry.ofInitiator(new ParticipantName("shop"), true);
@@ -31,7 +31,7 @@ class LeftOutBranchesTest {
     }
 
     @Test
-    void aCalleeThatSwallowsTheFailureStillCausesAnAbortOfWhatWasLeft() {
+    void calleeThatSwallowsTheFailureStillCausesAnAbort() {
         nestedCallFailsAndLeavesABranch();
 
         initiator.answered(call, sent(callee.report()));

@@ -39,7 +39,7 @@ class OrderRoutingTest {
     }
 
     @Test
-    void whatIsFoundIsConclusiveWhoeverElseIsOutOfReach() {
+    void foundBranchIsConclusiveDespiteUnreachableDatabases() {
         assertThat(OrderRouting.course(Order.COMMIT, List.of(OUT_OF_REACH, PREPARED)))
                 .isEqualTo(new Course.To(1));
         assertThat(OrderRouting.course(Order.COMMIT, List.of(COMMITTED, OUT_OF_REACH)))
@@ -47,7 +47,7 @@ class OrderRoutingTest {
     }
 
     @Test
-    void whatIsNotFoundIsConclusiveOnlyIfAllWereHeard() {
+    void missingBranchIsConclusiveOnlyIfAllDatabasesResponded() {
         for (Order order : List.of(Order.COMMIT, Order.PREPARE)) {
             assertThat(OrderRouting.course(order, List.of(NOTHING, OUT_OF_REACH)))
                     .isInstanceOf(Course.NotNow.class);
@@ -57,7 +57,7 @@ class OrderRoutingTest {
     }
 
     @Test
-    void aCommitOfWhatIsNowhereIsAHazard() {
+    void commitOfABranchInNoDatabaseIsAHazard() {
         assertThat(OrderRouting.course(Order.COMMIT, List.of(NOTHING, NOTHING)))
                 .isInstanceOfSatisfying(
                         Course.Answered.class,
@@ -83,7 +83,7 @@ class OrderRoutingTest {
     }
 
     @Test
-    void lateWorkOfWhatIsRefusedOrAbortedCouldComeInAnyDatabase() {
+    void refusalsAndAbortsFenceLateWorkInEveryDatabase() {
         assertThat(OrderRouting.course(Order.PREPARE, List.of(NOTHING, NOTHING)))
                 .isEqualTo(new Course.ToEach());
         assertThat(OrderRouting.course(Order.ABORT, List.of(PREPARED, OUT_OF_REACH)))
@@ -101,7 +101,7 @@ class OrderRoutingTest {
     }
 
     @Test
-    void oneVoteIsEnoughAndNoneIsARefusalOnlyIfAllWereHeard() {
+    void oneVoteSufficesAndRefusalNeedsAllDatabasesToRespond() {
         assertThat(OrderRouting.together(Order.PREPARE, Arrays.asList(NO, YES, null)))
                 .isEqualTo(YES);
         assertThat(OrderRouting.together(Order.PREPARE, List.of(NO, NO)))
@@ -112,7 +112,7 @@ class OrderRoutingTest {
     }
 
     @Test
-    void aCommitNeverGoesToAll() {
+    void commitIsNeverSentToAllDatabases() {
         assertThatIllegalArgumentException().isThrownBy(() -> OrderRouting.together(Order.COMMIT, List.of()));
     }
 }

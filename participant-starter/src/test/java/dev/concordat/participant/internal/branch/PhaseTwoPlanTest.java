@@ -13,14 +13,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** In which order is looked and moved; what the evidence means has {@link BranchMachineTest}. */
+/** Tests the sequence of lookups and moves. {@link BranchMachineTest} covers the meaning of the evidence. */
 class PhaseTwoPlanTest {
 
     private static final String GID = "gid";
 
     @ParameterizedTest
     @EnumSource(Order.class)
-    void anOrderAboutABranchThatIsNotRememberedBeginsByLooking(Order order) {
+    void orderForAnUnrememberedBranchStartsWithALookup(Order order) {
         assertThat(new PhaseTwoPlan(order, null).start()).isEqualTo(new Step.FindPrepared());
     }
 
@@ -31,7 +31,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void theFenceIsLookedAtAfterThePreparedTransactions() {
+    void fenceIsReadAfterThePreparedTransactions() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
         plan.start();
 
@@ -47,7 +47,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void whatWasSeenBeforeItWasDoneIsAnsweredOnlyByWhatIsSeenAfterwards() {
+    void resultComesFromALookupAfterTheMove() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
         plan.start();
         plan.found(GID);
@@ -58,7 +58,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void aRememberedBranchIsCommittedUnseenAndThatIsTheAnswer() {
+    void rememberedBranchIsCommittedWithoutALookup() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, GID);
 
         assertThat(plan.start()).isEqualTo(new Step.Perform(new BranchAction.CommitPrepared(), GID));
@@ -67,7 +67,7 @@ class PhaseTwoPlanTest {
 
     @ParameterizedTest
     @EnumSource(value = Effect.class, names = "DONE", mode = EnumSource.Mode.EXCLUDE)
-    void aMemoryThatDoesNotHoldIsFollowedByALook(Effect effect) {
+    void staleMemoryIsFollowedByALookup(Effect effect) {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, GID);
         plan.start();
 
@@ -77,7 +77,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void whoIsOvertakenLooksAgain() {
+    void lostRaceIsFollowedByALookup() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
         plan.start();
         plan.found(GID);
@@ -88,7 +88,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void whoMeetsSomebodyElseAtItLeavesItToHim() {
+    void busyBranchIsLeftToTheOtherSession() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
         plan.start();
         plan.found(GID);
@@ -98,7 +98,7 @@ class PhaseTwoPlanTest {
 
     @ParameterizedTest
     @EnumSource(Order.class)
-    void whatBelongsToAnotherRoleIsNeitherLostNorDoneAndToldAsSuch(Order order) {
+    void branchOfAnotherRoleIsReportedAsNeitherLostNorDone(Order order) {
         PhaseTwoPlan plan = new PhaseTwoPlan(order, null);
         plan.start();
 
@@ -109,7 +109,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void aBranchThatIsNowhereGetsATombstoneBeforeItsAbortIsAnswered() {
+    void missingBranchGetsATombstoneBeforeTheAbortIsDone() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.ABORT, null);
         plan.start();
         plan.found(null);
@@ -121,7 +121,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void aWithdrawalRollsBackWhatItPreparedByItsNameAndLeavesATombstone() {
+    void withdrawalRollsBackItsOwnGidAndLeavesATombstone() {
         PhaseTwoPlan plan = PhaseTwoPlan.withdrawal(GID);
 
         assertThat(plan.start()).isEqualTo(new Step.Perform(new BranchAction.RollBackPrepared(), GID));
@@ -134,7 +134,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void aWithdrawalNeverRollsBackWhatAnotherExecutionPreparedAfterIt() {
+    void withdrawalNeverRollsBackALaterExecutionsBranch() {
         PhaseTwoPlan plan = PhaseTwoPlan.withdrawal(GID);
         plan.start();
         plan.performed(Effect.DONE);
@@ -143,7 +143,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void aQuestionForAVoteMovesNothingThatIsPrepared() {
+    void voteRequestLeavesAPreparedBranchUnchanged() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.PREPARE, null);
         plan.start();
 
@@ -151,7 +151,7 @@ class PhaseTwoPlanTest {
     }
 
     @Test
-    void whoIsOvertakenForEverGivesUpAfterFourMoves() {
+    void givesUpAfterLosingFourRaces() {
         PhaseTwoPlan plan = new PhaseTwoPlan(Order.COMMIT, null);
         Step step = plan.start();
         for (int move = 0; move < 4; move++) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a branch votes, by what became of its local transaction. */
+/** Tests how the state of a branch's local transaction determines its vote. */
 class PreparePlanTest {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
@@ -26,12 +26,12 @@ class PreparePlanTest {
     private final PreparePlan plan = new PreparePlan(OWNER, KEY);
 
     @Test
-    void itBeginsByLookingForWrites() {
+    void startsByCheckingForWrites() {
         assertThat(plan.start()).isEqualTo(new Step.LookForWrites());
     }
 
     @Test
-    void whatHasOnlyReadIsCommittedAndSaysSo() {
+    void readOnlyBranchCommitsAndVotesReadOnly() {
         plan.start();
 
         assertThat(plan.looked(false, LEFT)).isEqualTo(new Step.CommitReadOnly());
@@ -39,14 +39,14 @@ class PreparePlanTest {
     }
 
     @Test
-    void whatHasOnlyReadMayEndAfterItsTime() {
+    void readOnlyBranchMayEndAfterItsTimeout() {
         plan.start();
 
         assertThat(plan.looked(false, Duration.ZERO)).isEqualTo(new Step.CommitReadOnly());
     }
 
     @Test
-    void whatHasWrittenIsPreparedUnderANameThatHoldsWhatIsLeftOfItsTime() {
+    void writingBranchIsPreparedWithTheRemainingTimeInItsGid() {
         plan.start();
 
         assertThat(plan.looked(true, LEFT)).isEqualTo(new Step.Prepare(GID));
@@ -54,7 +54,7 @@ class PreparePlanTest {
     }
 
     @Test
-    void whatHasWrittenIsNotPreparedAfterItsTime() {
+    void writingBranchIsNotPreparedAfterItsTimeout() {
         plan.start();
 
         assertThat(plan.looked(true, Duration.ZERO)).isEqualTo(new Step.RollBack(Cause.TIME_IS_UP));
@@ -63,7 +63,7 @@ class PreparePlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLookForWritesThatFailsIsARefusal(boolean mayHaveHappened) {
+    void failedWriteCheckIsARefusal(boolean mayHaveHappened) {
         plan.start();
 
         assertThat(plan.failed(mayHaveHappened)).isEqualTo(new Step.RollBack(Cause.FAILURE));
@@ -71,7 +71,7 @@ class PreparePlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aCommitOfWhatHasOnlyReadThatFailsIsARefusal(boolean mayHaveHappened) {
+    void failedCommitOfAReadOnlyBranchIsARefusal(boolean mayHaveHappened) {
         plan.start();
         plan.looked(false, LEFT);
 
@@ -88,7 +88,7 @@ class PreparePlanTest {
     }
 
     @Test
-    void aPrepareWhoseAnswerWasLostIsLookedFor() {
+    void lostPrepareResponseIsFollowedByALookup() {
         plan.start();
         plan.looked(true, LEFT);
 
@@ -96,7 +96,7 @@ class PreparePlanTest {
     }
 
     @Test
-    void aLostAnswerIsAVoteIfItIsFoundPrepared() {
+    void lostResponseIsAYesVoteIfTheBranchIsPrepared() {
         plan.start();
         plan.looked(true, LEFT);
         plan.failed(true);
@@ -105,7 +105,7 @@ class PreparePlanTest {
     }
 
     @Test
-    void aLostAnswerIsARefusalIfNothingIsFound() {
+    void lostResponseIsARefusalIfNothingIsPrepared() {
         plan.start();
         plan.looked(true, LEFT);
         plan.failed(true);
@@ -116,7 +116,7 @@ class PreparePlanTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aLookForWhatIsPreparedThatFailsIsARefusal(boolean mayHaveHappened) {
+    void failedLookupIsARefusal(boolean mayHaveHappened) {
         plan.start();
         plan.looked(true, LEFT);
         plan.failed(true);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** About which branches is asked, and what an answer orders. */
+/** Tests which branches get an inquiry, and which orders result from the response. */
 class RecoveryPlanTest {
 
     private static final Duration GRACE = Duration.ofSeconds(2);
@@ -53,31 +53,31 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void withoutABranchThatWaitsNobodyIsAsked() {
+    void sendsNoInquiryWithoutAnInDoubtBranch() {
         assertThat(plan(9).start()).isEqualTo(new Step.Over());
     }
 
     @Test
-    void youngBranchesAreNotAskedAbout() {
+    void sendsNoInquiryForYoungBranches() {
         assertThat(plan(9, waiting(1, 1), waiting(2, 2), waiting(3, 1)).start()).isEqualTo(ask(2));
     }
 
     @Test
-    void aBranchThatHasBeenSeenForLongIsOldWhateverTheDatabaseSays() {
+    void observedAgeOverridesALowerDatabaseAge() {
         since.look(List.of(key(1)), NANOS - GRACE.toNanos());
 
         assertThat(plan(9, waiting(1, 0)).start()).isEqualTo(ask(1));
     }
 
     @Test
-    void aRoundIsRememberedByTheNext() {
+    void branchAgeIsTrackedAcrossRounds() {
         plan(9, waiting(1, 0));
 
         assertThat(since.age(key(1), Duration.ZERO, NANOS + 7)).isEqualTo(Duration.ofNanos(7));
     }
 
     @Test
-    void whatHasWaitedLongerThanItsTimeoutSaysSo() {
+    void inquiryMarksATimedOutBranchAsExpired() {
         assertThat(plan(9, waiting(1, 10), waiting(2, 11)).start())
                 .isEqualTo(new Step.Ask(List.of(
                         new Inquiry(ID.value(), "1", null, SELF.value()),
@@ -85,14 +85,14 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void whoAsksSaysWhoItIs() {
+    void inquiryNamesTheParticipant() {
         assertThat(((Step.Ask) plan(9, waiting(1, 5)).start()).inquiries())
                 .singleElement()
                 .satisfies(inquiry -> assertThat(inquiry.participant()).isEqualTo("bank-a"));
     }
 
     @Test
-    void aCallHoldsNoMoreThanItMayAndTheNextFollowsTheAnswer() {
+    void inquiriesAreSentInSequentialBatchesOfLimitedSize() {
         RecoveryPlan plan = plan(2, waiting(1, 5), waiting(2, 4), waiting(3, 3));
 
         assertThat(plan.start()).isEqualTo(ask(1, 2));
@@ -101,7 +101,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void withoutAnAnswerNothingIsOrderedAndTheNextCallIsMade() {
+    void missingResponseOrdersNothingAndTheNextBatchIsSent() {
         RecoveryPlan plan = plan(1, waiting(1, 5), waiting(2, 11));
         plan.start();
 
@@ -110,7 +110,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void commitsAreCarriedOutThenAbortsThenTheNextCallIsMade() {
+    void executesCommitsThenAbortsThenSendsTheNextBatch() {
         RecoveryPlan plan = plan(3, waiting(1, 5), waiting(2, 5), waiting(3, 5), waiting(4, 5));
         plan.start();
 
@@ -121,7 +121,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void whatIsPendingOrdersNothingEvenAfterItsTimeout() {
+    void pendingOutcomeOrdersNothingEvenAfterTheTimeout() {
         RecoveryPlan plan = plan(9, waiting(1, 5), waiting(2, 11));
         plan.start();
 
@@ -130,7 +130,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void whatWasNotAskedOrdersNothing() {
+    void unrequestedOutcomeOrdersNothing() {
         RecoveryPlan plan = plan(1, waiting(1, 5), waiting(2, 5));
         plan.start();
 
@@ -138,7 +138,7 @@ class RecoveryPlanTest {
     }
 
     @Test
-    void theSameAnswerTwiceIsOneOrder() {
+    void duplicateOutcomeYieldsOneOrder() {
         RecoveryPlan plan = plan(9, waiting(1, 5));
         plan.start();
 
@@ -148,7 +148,7 @@ class RecoveryPlanTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"committed", "", "COMMIT"})
-    void aWordThatIsNoOutcomeOrdersNothingOfItsAnswer(String word) {
+    void invalidOutcomeDiscardsTheWholeResponse(String word) {
         RecoveryPlan plan = plan(9, waiting(1, 5), waiting(2, 5));
         plan.start();
 

@@ -30,7 +30,7 @@ class SlotClaimsTest {
         claims.looked(slots, gids);
     }
 
-    /** How many branches can begin at once. */
+    /** Begins as many branches as are admitted, and returns their number. */
     private int begin(int before) {
         int begun = 0;
         while (claims.mayBegin(before) && begun < 1_000) {
@@ -47,7 +47,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void whatNobodyHasLookedAtAdmits() {
+    void admitsBranchesBeforeTheFirstCheck() {
         assertThat(begin(0)).isEqualTo(1_000);
     }
 
@@ -58,7 +58,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void laterBranchesOfATransactionFindRoomWhereFirstOnesDoNot() {
+    void laterBranchesGetSlotsThatFirstBranchesDoNot() {
         look(64, List.of());
         assertThat(begin(0)).isEqualTo(64 - 2 - 16);
         assertThat(begin(1)).isEqualTo(16 - 4);
@@ -68,19 +68,19 @@ class SlotClaimsTest {
     }
 
     @Test
-    void whatOthersHoldIsLeftToThem() {
+    void slotsHeldByOthersAreNotClaimed() {
         look(64, of("other", 10));
         assertThat(begin(0)).isEqualTo(64 - 2 - 16 - 10);
     }
 
-    /** A service that begins while another one has all would never get a slot that comes free. */
+    /** Otherwise a service that starts while another one holds all slots would never get one that becomes free. */
     @Test
-    void whoComesLateGetsAnEqualPartAsTheOtherOneGivesWay() {
+    void lateServiceGetsAnEqualShareAsTheOtherYields() {
         int room = 64 - 2 - 16;
         List<String> own = new ArrayList<>();
         List<Integer> held = new ArrayList<>();
         while (held.size() < 4) {
-            // It leaves what it sees prepared, as in whatOthersHoldIsLeftToThem.
+            // The other service leaves the slots that it sees prepared alone, as in slotsHeldByOthersAreNotClaimed.
             look(
                     64,
                     Stream.concat(own.stream(), of("other", room - own.size()).stream())
@@ -95,19 +95,22 @@ class SlotClaimsTest {
     }
 
     @Test
-    void besideWhatDoesNotGiveWayLaterBranchesStillFindRoom() {
+    void laterBranchesGetSlotsEvenIfOthersDoNotYield() {
         look(64, of("other", 64 - 2 - 16));
         assertThat(begin(0)).isEqualTo(16 / 2);
         assertThat(begin(1)).isPositive();
     }
 
     @Test
-    void whereOthersHoldNearlyAllHalfOfTheRestIsForFirstBranches() {
+    void firstBranchesGetHalfOfTheRestIfOthersHoldNearlyAll() {
         look(200, of("in-doubt", 180));
         assertThat(begin(0)).isEqualTo((200 - 2 - 180) / 2);
     }
 
-    /** Six of them, which end what any of them has prepared: an equal part is a sixth, and not the half of it for each. */
+    /**
+     * Six instances, each of which finishes branches that any of them prepared: the equal share is a sixth, not a half
+     * each.
+     */
     @Test
     void instancesOfOneServiceShareByTheirNumber() {
         look(64, List.of());
@@ -121,14 +124,14 @@ class SlotClaimsTest {
     }
 
     @Test
-    void amongMoreThanThereAreSlotsEachMayTryOne() {
+    void eachServiceMayTryOneSlotIfServicesOutnumberSlots() {
         look(4, IntStream.range(0, 4).mapToObj(i -> gid("s" + i, i)).toList());
         claims.ended(gid("s1", 1), true, now);
         assertThat(begin(0)).isEqualTo(1);
     }
 
     @Test
-    void whatEndsIsFreeAtOnce() {
+    void finishedBranchFreesItsSlotImmediately() {
         look(4, List.of());
         prepare("a");
         prepare("b");
@@ -144,7 +147,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void aPrepareThatFindsNoSlotKnowsBetterThanTheLook() {
+    void prepareThatFindsNoSlotOverridesTheLastCheck() {
         look(64, List.of());
         prepare("a");
         claims.begins();
@@ -179,7 +182,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void whatAnotherInstanceHasFinishedIsForgotten() {
+    void branchFinishedByAnotherInstanceIsForgotten() {
         look(64, List.of());
         prepare("a");
         look(64, List.of());
@@ -187,7 +190,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void aDecisionMayBeQuickerThanTheAnswerToPrepare() {
+    void decisionMayArriveBeforeThePrepareResponse() {
         look(64, List.of());
         claims.begins();
         claims.prepares("a");
@@ -197,7 +200,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void aServerIsQuietWhileNobodyHoldsAnything() {
+    void serverIsQuietWhileNoSlotIsHeld() {
         assertThat(claims.isQuiet()).as("before the first look").isFalse();
         look(64, List.of());
         assertThat(claims.isQuiet()).as("nothing is there").isTrue();
@@ -215,14 +218,14 @@ class SlotClaimsTest {
     }
 
     @Test
-    void oneLookAtATimeIsEnough() {
+    void onlyOneCheckRunsAtATime() {
         assertThat(claims.lookBegins()).isTrue();
         assertThat(claims.lookBegins()).isFalse();
         claims.lookFailed();
         assertThat(claims.lookBegins()).isTrue();
     }
 
-    /** One branch that is committed after {@code taken}. */
+    /** Prepares one branch and commits it after {@code taken}. */
     private void commit(Duration taken) {
         prepare("committed");
         now += taken.toNanos();
@@ -230,7 +233,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void decisionsAreWaitedForLessWhileSlotsAreShort() {
+    void decisionTimeoutShrinksWhileSlotsAreLow() {
         look(4, List.of());
         commit(Duration.ofMillis(20));
         assertThat(claims.timeout(USUALLY)).isEqualTo(USUALLY);
@@ -245,7 +248,7 @@ class SlotClaimsTest {
     }
 
     @Test
-    void whereCommitsAreSlowNobodyIsTakenForLost() {
+    void slowCommitsExtendTheDecisionTimeout() {
         look(4, List.of());
         begin(9);
         commit(Duration.ofSeconds(3));
@@ -254,16 +257,18 @@ class SlotClaimsTest {
         assertThat(claims.timeout(USUALLY)).isEqualTo(USUALLY);
     }
 
-    /** One branch whose decision did not come within {@code taken}, so that it was aborted. */
+    /** Prepares one branch and aborts it because no decision arrived within {@code taken}. */
     private void lose(Duration taken) {
         prepare("lost");
         now += taken.toNanos();
         claims.ended("lost", false, now);
     }
 
-    /** Else a service whose commits all take longer would never see one again, and so never learn it. */
+    /**
+     * Otherwise a service whose commits all take longer than the timeout would never see one again, and so never adapt.
+     */
     @Test
-    void itIsWaitedForLongerEachTimeInVainUntilTheNextCommit() {
+    void decisionTimeoutGrowsWithEachExpiryUntilTheNextCommit() {
         look(4, List.of());
         begin(9);
         assertThat(claims.timeout(USUALLY)).isEqualTo(PATIENCE);

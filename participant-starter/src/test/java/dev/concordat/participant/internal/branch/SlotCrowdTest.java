@@ -15,8 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Two services on one server, and callers whose transactions need a branch at each, many more than there are slots for: by a
- * clock of milliseconds, drawn from a seed.
+ * Simulates two services on one server, with far more callers than slots. Each transaction needs a branch at both
+ * services. The simulation is seeded, and its clock ticks in milliseconds.
  */
 class SlotCrowdTest {
 
@@ -33,14 +33,14 @@ class SlotCrowdTest {
     private final Map<String, Integer> left = new LinkedHashMap<>();
     private int foundNone;
 
-    /** Whether they are instances of one service, any of which is told of a decision. */
+    /** Whether the two are instances of one service, either of which may receive a decision. */
     private boolean inTurn;
 
     private static SlotClaims service() {
         return new SlotClaims(2, Duration.ofSeconds(5));
     }
 
-    /** One after the other: a branch at one service, a branch at the other, the decision. */
+    /** A caller that runs a branch at one service, then a branch at the other, then the decision. */
     private final class Caller {
         private final Random random;
         private final int number;
@@ -51,7 +51,10 @@ class SlotCrowdTest {
         private int readyAt = -1;
         private final List<String> held = new ArrayList<>();
 
-        /** Of its transactions, the part {@code vanishing} ends with the first branch, and nobody decides them. */
+        /**
+         * The fraction {@code vanishing} of the caller's transactions stops after the first branch and is never
+         * decided.
+         */
         Caller(int number, int home, Random random, double vanishing) {
             this.vanishing = vanishing;
             this.number = number;
@@ -141,7 +144,10 @@ class SlotCrowdTest {
         }
     }
 
-    /** What each service does once a second: it looks, and has aborted what waited too long for its decision. */
+    /**
+     * Runs each service's once-per-second work: checks the slots, and aborts branches that waited too long for a
+     * decision.
+     */
     private void lookAfter(int now) {
         services.forEach(service -> {
             service.lookBegins();
@@ -162,13 +168,13 @@ class SlotCrowdTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void thereIsProgressInEverySecondForCallersOfBoth(long seed) {
+    void callersOfBothServicesProgressEverySecond(long seed) {
         assertThat(commitsOf(seed)).isGreaterThan(10_000);
     }
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void instancesOfOneServiceLearnInTimeWhatTheOthersEnded(long seed) {
+    void instancesNoticeBranchesFinishedByOthersInTime(long seed) {
         inTurn = true;
         assertThat(commitsOf(seed)).isGreaterThan(5_000);
     }
@@ -194,17 +200,18 @@ class SlotCrowdTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whenAThirdOfTheCallersVanishTheOthersWaitForSecondsAndNotForTimeouts(long seed) {
+    void vanishedCallersDelayOthersForSecondsNotForTimeouts(long seed) {
         assertThat(longestStandstill(callers(seed, 1.0 / 3))).isLessThan(7 * SECOND);
     }
 
     /**
-     * The equal part of the other service was all that they had left free, and its first branches found no slot for their second, for
-     * six seconds. Where both take all at the same moment, as here, it takes two looks until each knows better.
+     * The other service's equal share must not use up all slots that the vanished callers left free, or its first
+     * branches find no slot for their second for six seconds. When both services claim everything at the same moment,
+     * as here, each needs two checks to correct its view.
      */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void whoBeginsAtAnotherServiceDoesNotWaitUntilWhatTheVanishedHaveLeftIsAborted(long seed) {
+    void callersOfAnotherServiceDoNotWaitForAbandonedBranches(long seed) {
         Random random = new Random(seed);
         List<Caller> callers = new ArrayList<>();
         for (int number = 0; number < CALLERS; number++) {
@@ -214,14 +221,14 @@ class SlotCrowdTest {
         assertThat(longestStandstill(callers)).isLessThan(3 * SECOND);
     }
 
-    /** In a minute; milliseconds. */
+    /** Returns the longest time without a commit during one minute, in milliseconds. */
     private int longestStandstill(List<Caller> callers) {
         int last = 0;
         int longest = 0;
         for (int now = 0; now < 60 * SECOND; now++) {
             look(now);
             int before = commits[0] + commits[1];
-            // Whoever comes first gets what is free.
+            // Rotate, because the first callers in the list get the free slots.
             Collections.rotate(callers, 7);
             for (Caller caller : callers) {
                 caller.tick(now);

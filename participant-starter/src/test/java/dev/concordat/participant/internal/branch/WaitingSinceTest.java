@@ -17,7 +17,7 @@ class WaitingSinceTest {
     private final WaitingSince waiting = new WaitingSince();
 
     @Test
-    void aDatabaseClockThatWasSetBackMakesNoBranchYoung() {
+    void databaseClockSetBackDoesNotReduceABranchsAge() {
         waiting.look(List.of(BRANCH), seconds(100));
         waiting.look(List.of(BRANCH), seconds(107));
 
@@ -25,7 +25,7 @@ class WaitingSinceTest {
     }
 
     @Test
-    void whatTheDatabaseSaysCountsWhenItIsLonger() {
+    void databaseAgeAppliesWhenItIsGreater() {
         waiting.look(List.of(BRANCH), seconds(100));
 
         assertThat(waiting.age(BRANCH, Duration.ofSeconds(30), seconds(107))).isEqualTo(Duration.ofSeconds(30));

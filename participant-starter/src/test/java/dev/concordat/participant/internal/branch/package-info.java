@@ -1,4 +1,4 @@
-/** Tests of the pure part, without Spring and databases. */
+/** Tests of the pure branch rules, without Spring or databases. */
 @NullMarked
 package dev.concordat.participant.internal.branch;
 

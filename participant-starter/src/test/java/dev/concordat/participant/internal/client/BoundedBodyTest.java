@@ -39,7 +39,7 @@ class BoundedBodyTest {
     }
 
     @Test
-    void whatComesIsPutTogether() {
+    void concatenatesTheReceivedChunks() {
         assertThat(requested).isPositive();
         receive("h\u00e4l");
         receive("f");
@@ -49,7 +49,7 @@ class BoundedBodyTest {
     }
 
     @Test
-    void asMuchAsTheBoundIsRead() {
+    void readsABodyOfExactlyTheLimit() {
         receive("x".repeat(BoundedBody.MAX_BYTES - 1));
         receive("y");
         body.onComplete();
@@ -59,7 +59,7 @@ class BoundedBodyTest {
     }
 
     @Test
-    void aByteMoreBreaksItOffOnce() {
+    void cancelsOnceWhenTheLimitIsExceeded() {
         receive("x".repeat(BoundedBody.MAX_BYTES));
         receive("y");
         receive("z");
@@ -72,7 +72,7 @@ class BoundedBodyTest {
     }
 
     @Test
-    void whatBreaksIsTold() {
+    void propagatesAReadFailure() {
         IOException broken = new IOException("reset");
         body.onError(broken);
 

@@ -21,14 +21,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The common pool is the application's: in a parallel stream of transactions all of its threads wait for their commits. */
+/**
+ * Tests the client while the common pool is busy. The pool belongs to the application: in a parallel stream of
+ * transactions, all of its threads wait for their commits.
+ */
 @Isolated("keeps every thread of the common pool")
 class BusyCommonPoolTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(10);
     private static final TransactionId TRANSACTION = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
 
-    /** More than it has, with those that it may have added for earlier tests. */
+    /** More tasks than the pool has threads, including those that it may have added for earlier tests. */
     private static final int TASKS = 1_000;
 
     private final Semaphore over = new Semaphore(0);
@@ -47,7 +50,7 @@ class BusyCommonPoolTest {
     }
 
     @Test
-    void aDecisionIsHeard() {
+    void decisionIsReceived() {
         try (StubCoordinator coordinator = new StubCoordinator()) {
             CommitReply reply = clientOf(coordinator.url()).commit(TRANSACTION, List.of(), BUDGET, BUDGET);
 
@@ -56,7 +59,7 @@ class BusyCommonPoolTest {
     }
 
     @Test
-    void soIsThatNobodyListens() {
+    void connectionFailureIsDetected() {
         CommitReply reply = clientOf("http://127.0.0.1:" + Ports.free())
                 .commit(TRANSACTION, List.of(), BUDGET, Duration.ofSeconds(1));
 
@@ -64,7 +67,7 @@ class BusyCommonPoolTest {
     }
 
     @Test
-    void aCommitDoesNotStayBehindARequestThatHangs() {
+    void commitIsNotBlockedByAHangingRequest() {
         AtomicInteger sent = new AtomicInteger();
         CommitGroups groups = new CommitGroups(
                 System::nanoTime, (path, body, timeout) -> new CompletableFuture<>(), new ClientThreads()::later);

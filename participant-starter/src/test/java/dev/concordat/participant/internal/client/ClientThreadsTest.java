@@ -14,7 +14,7 @@ class ClientThreadsTest {
     private final ClientThreads threads = new ClientThreads();
 
     @Test
-    void aCallThatIsGivenUpIsInterrupted() {
+    void cancelledCallIsInterrupted() {
         CompletableFuture<Boolean> begun = new CompletableFuture<>();
         CompletableFuture<Boolean> ended = new CompletableFuture<>();
         CompletableFuture<Boolean> call = threads.call(() -> {
@@ -34,7 +34,7 @@ class ClientThreadsTest {
     }
 
     @Test
-    void whateverACallThrowsEndsIt() {
+    void anyThrowableCompletesTheCall() {
         Error thrown = new OutOfMemoryError();
 
         CompletableFuture<Object> call = threads.call(() -> {
@@ -45,7 +45,7 @@ class ClientThreadsTest {
     }
 
     @Test
-    void theyInheritNothingAndKeepNoJvmAlive() {
+    void threadsAreDaemonsAndInheritNothing() {
         ThreadLocal<String> ofTheCaller = new InheritableThreadLocal<>();
         ofTheCaller.set("a transaction");
 
@@ -57,7 +57,7 @@ class ClientThreadsTest {
     }
 
     @Test
-    void withoutThreadsACallFailsAndWhatIsDueStillRuns() {
+    void withoutThreadsCallsFailButScheduledTasksStillRun() {
         ClientThreads none = new ClientThreads(task -> {
             throw new OutOfMemoryError("unable to create native thread");
         });

@@ -19,7 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A view is written as: node, leader, term, log index, and the members as name=URL. No socket is opened. */
+/**
+ * Tests the check that all coordinators belong to one cluster. A view is written as: node, leader, term, log index, and
+ * the members as name=URL. No socket is opened.
+ */
 class ClusterCheckTest {
 
     private static final String DOWN = "down";

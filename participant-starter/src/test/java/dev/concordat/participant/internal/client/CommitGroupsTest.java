@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Which commits go together, and what each of them is told of what became of the request that they shared. */
+/** Tests which commits are batched, and the result that each gets from the shared request. */
 class CommitGroupsTest {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final String REFUSED = "{\"type\":\"urn:concordat:problem:not-found\"}";
 
-    /** A request that the node has got: the transactions in it, and the answer that is awaited. */
+    /** A request that the node received: its transactions, and the pending response. */
     private record Sent(String path, List<String> transactions, CompletableFuture<RequestResult> answer) {}
 
     private final List<Sent> sent = new ArrayList<>();
@@ -43,7 +43,7 @@ class CommitGroupsTest {
         return sent(path, transactions);
     }
 
-    /** Time passes, and who wanted to look again then does. */
+    /** Advances the clock and runs the scheduled checks. */
     private void pass(Duration time) {
         now.addAndGet(time.toNanos());
         List<Runnable> due = List.copyOf(later);
@@ -88,7 +88,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void oneThatFindsNoneUnderWayGoesOutAtOnceAndByItself() {
+    void commitIsSentAloneImmediatelyIfNoneIsInFlight() {
         ask(0, 1);
         last().answer().complete(committed());
         ask(1, 2);
@@ -98,7 +98,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void thoseThatComeMeanwhileGoTogetherAsSoonAsItHasItsAnswer() {
+    void waitingCommitsAreBatchedWhenTheResponseArrives() {
         ask(0, 4);
         assertThat(sent).hasSize(1);
 
@@ -109,9 +109,9 @@ class CommitGroupsTest {
         assertThat(last().transactions()).containsExactly("t1", "t2", "t3");
     }
 
-    /** Its connection may be dead, which nobody is told. */
+    /** The request's connection may be dead without any notification. */
     @Test
-    void aRequestThatHangsHoldsUpNobody() {
+    void hangingRequestBlocksNoOtherCommit() {
         ask(0, 3);
         pass(GroupPlan.PATIENCE.minusNanos(1));
         assertThat(sent).hasSize(1);
@@ -122,9 +122,9 @@ class CommitGroupsTest {
         assertThat(later).isEmpty();
     }
 
-    /** Patience may end between the two questions. */
+    /** The wait limit may expire between the two calls. */
     @Test
-    void whoFoundNoRoomAMomentAgoLooksAgain() {
+    void commitThatJustHadToWaitSchedulesAnotherCheck() {
         GroupPlan<GroupPlan.Member> plan = new GroupPlan<>(CommitGroups.MOST_UNDER_WAY);
         GroupPlan.Member commit = mock();
         when(commit.isWanted()).thenReturn(true);
@@ -137,7 +137,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void aNodeThatAnswersNobodyGetsFewRequests() {
+    void unresponsiveNodeGetsFewRequests() {
         for (int i = 0; i < 3 * CommitGroups.MOST_UNDER_WAY; i++) {
             ask(i, i + 1);
             pass(GroupPlan.PATIENCE);
@@ -150,7 +150,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void onlyAsManyGoTogetherAsANodeTakes() {
+    void batchIsLimitedToTheCountThatANodeAccepts() {
         ask(0, 1 + Limits.MAX_COMMITS + 2);
 
         sent.get(0).answer().complete(committed());
@@ -161,7 +161,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void largeOnesGoTogetherAsFarAsABodyHasRoom() {
+    void batchIsLimitedByTheBodySize() {
         ask(0, 1);
         var large = ask("large", Limits.MAX_BODY_BYTES / 2);
         var larger = ask("larger", Limits.MAX_BODY_BYTES / 2);
@@ -173,7 +173,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void whoGivesUpBeforeItIsSentIsTakenOut() {
+    void commitCancelledBeforeSendingIsRemoved() {
         ask(0, 1);
         ask("given up").cancel(true);
         var wanted = ask("wanted");
@@ -184,7 +184,7 @@ class CommitGroupsTest {
         assertThat(wanted).isNotDone();
     }
 
-    /** The group of three behind the first. */
+    /** The batch of three commits that follows the first commit. */
     @Nested
     class AGroup {
 
@@ -199,7 +199,7 @@ class CommitGroupsTest {
         }
 
         @Test
-        void isAnsweredOneByOne() {
+        void returnsAResultForEachCommit() {
             group.answer()
                     .complete(answers(
                             answer("t4", 200, "{\"status\":\"committing\"}"),
@@ -214,22 +214,22 @@ class CommitGroupsTest {
         }
 
         @Test
-        void withoutAnAnswerIsLostToEach() {
+        void isLostForEachCommitWithoutAResponse() {
             group.answer().complete(new RequestResult.Lost("the node died"));
 
             assertThat(replies).allMatch(reply -> reply.join() instanceof RequestResult.Lost);
         }
 
         @Test
-        void thatIsRefusedForLoadHasDecidedNothingForAnybody() {
+        void decidesNothingWhenRejectedForOverload() {
             group.answer().complete(new RequestResult.NotDelivered("overloaded"));
 
             assertThat(replies).allMatch(reply -> reply.join() instanceof RequestResult.NotDelivered);
         }
 
-        /** Never the answer of another transaction, nor a refusal, as it may have been decided. */
+        /** A commit never gets another transaction's response, nor a rejection, because it may have been decided. */
         @Test
-        void whoseAnswersDoNotFitIsLostToWhomTheyDoNotFit() {
+        void isLostForCommitsWithMismatchedResults() {
             group.answer().complete(answers(answer("t4", 200, "{}"), answer("t6", 200, "{}")));
 
             assertThat(replies.get(0).join()).isInstanceOf(RequestResult.Answered.class);
@@ -238,7 +238,7 @@ class CommitGroupsTest {
         }
 
         @Test
-        void thatAnOlderNodeDoesNotKnowIsSentOneByOneAndSoAreTheNext() {
+        void fallsBackToSingleCommitsForAnOlderNode() {
             group.answer().complete(new RequestResult.Answered(404, REFUSED));
 
             assertThat(sent.subList(2, 5))
@@ -259,7 +259,7 @@ class CommitGroupsTest {
         }
 
         @Test
-        void thatNobodyWaitsForIsGivenUp() {
+        void isCancelledWhenNoCommitWaitsForIt() {
             replies.get(0).cancel(true);
             replies.get(1).cancel(true);
             assertThat(group.answer()).isNotCancelled();
@@ -270,7 +270,7 @@ class CommitGroupsTest {
     }
 
     @Test
-    void whatCannotBeSentTakesNobodyElseWithIt() {
+    void unsendableCommitDoesNotAffectOthers() {
         GroupedCommit commit = new GroupedCommit("t", List.of(), null);
 
         CompletableFuture<RequestResult> reply = groups.ask(commit, new CommitGroups.Alone(0, TIMEOUT, () -> {

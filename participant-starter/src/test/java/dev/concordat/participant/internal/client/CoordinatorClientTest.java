@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is sent and how answers are understood; which node is asked when, has {@link ExchangeTest}. */
+/**
+ * Tests the requests that the client sends and how it interprets responses. {@link ExchangeTest} covers the choice of
+ * node.
+ */
 class CoordinatorClientTest {
 
     private static final LeaseReply GIVEN = new LeaseReply(null, Duration.ZERO);
@@ -52,7 +55,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void aCommitCarriesItsListAndNothingThatIsAbsent() {
+    void commitSendsItsBranchListAndOmitsAbsentFields() {
         assertThat(client.commit(ID, List.of(new BranchRequest("1", "bank", "prepared", null)), BUDGET, BUDGET))
                 .isEqualTo(new CommitReply.Committed(true));
 
@@ -65,9 +68,12 @@ class CoordinatorClientTest {
         assertThat(only().authorization()).isEqualTo("Bearer secret");
     }
 
-    /** It waits for participants, and its silence says nothing of the node: the leader is to be asked first as before. */
+    /**
+     * The request waits for participants, so a slow response says nothing about the node. The leader remains the first
+     * node to try.
+     */
     @Test
-    void whoWaitsForACompletionTurnsToNoOtherNode() {
+    void waitForCompletionIsNotHedged() {
         CountDownLatch completed = new CountDownLatch(1);
         coordinator.behave(request -> {
             if (request.body().contains("completion")) {
@@ -91,7 +97,7 @@ class CoordinatorClientTest {
         }
     }
 
-    /** Else the caller would go on, read what was before the commit, and write over it. */
+    /** Otherwise the caller would continue, read the state from before the commit, and overwrite it. */
     @Test
     void aRefusalDoesNotEndTheWaitForACompletion() {
         AtomicInteger asked = new AtomicInteger();
@@ -103,9 +109,9 @@ class CoordinatorClientTest {
         assertThat(asked).hasValue(3);
     }
 
-    /** As the one that led, and has just died. */
+    /** For example when the leader has just died. */
     @Test
-    void whereNobodyIsTheNextNodeIsAskedWhetherACommitIsCarriedOut() {
+    void waitForCompletionTriesTheNextNodeIfOneIsDown() {
         CoordinatorClient patient = new CoordinatorClient(new CoordinatorSettings(
                 List.of(URI.create(ClosedPort.URL), URI.create(coordinator.url())), null, BUDGET, BUDGET, BUDGET));
 
@@ -115,14 +121,14 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void whoHasNoTokenSendsNone() {
+    void sendsNoTokenIfNoneIsConfigured() {
         client(null).commit(ID, List.of(), BUDGET, BUDGET);
 
         assertThat(only().authorization()).isEqualTo("null");
     }
 
     @Test
-    void anAbortSaysWhy() {
+    void abortSendsItsReason() {
         assertThat(client.abort(ID, "vote-refused", List.of(), BUDGET)).isEqualTo(new CommitReply.Aborted("requested"));
 
         assertThat(only().path()).isEqualTo("/v1/transactions/" + ID + "/abort");
@@ -130,7 +136,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void anAnswerThatIsNoJsonOrNoneSaysNothing() {
+    void emptyOrInvalidResponseLeavesTheOutcomeUnknown() {
         for (String body : List.of("", "<html>", "[]", "{}")) {
             coordinator.behave(request -> new Answer(200, body));
 
@@ -139,7 +145,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void outcomesThatCannotBeReadAreNone() {
+    void unreadableResponseYieldsNoOutcomes() {
         coordinator.behave(request -> new Answer(200, "<html>"));
         assertThat(client.outcomes(List.of(), BUDGET)).isEmpty();
 
@@ -148,7 +154,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void aLeaseThatIsGivenIsNoProblemAndARefusalIsSaidWhy() {
+    void grantedLeaseHasNoProblemAndARejectionHasAReason() {
         assertThat(client.renew("c", BANK, "i/1", LEASE, BUDGET)).isEqualTo(GIVEN);
         assertThat(only().method()).isEqualTo("PUT");
         assertThat(only().path()).isEqualTo("/v1/participants/bank/instances/i/1");
@@ -164,7 +170,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void coordinatorsOfAnotherClusterAreNoticedWhenTheInstanceRegisters() {
+    void registrationDetectsCoordinatorsOfAnotherCluster() {
         coordinator.behave(request -> new Answer(200, "{\"participant\":\"bank\",\"cluster\":\"theirs\"}"));
 
         assertThat(client.renew("ours", BANK, "i-1", LEASE, BUDGET).problem())
@@ -174,14 +180,14 @@ class CoordinatorClientTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{\"participant\":\"bank\"}", "{}", "", "<html>", "{\"cluster\":null}"})
-    void aCoordinatorThatDoesNotSayItsClusterIsTaken(String body) {
+    void acceptsACoordinatorThatDoesNotReportItsCluster(String body) {
         coordinator.behave(request -> new Answer(200, body));
 
         assertThat(client.renew("ours", BANK, "i-1", LEASE, BUDGET)).isEqualTo(GIVEN);
     }
 
     @Test
-    void restoredCoordinatorsSayForHowLongTheyDecideNothing() {
+    void restoredCoordinatorsReportHowLongTheyDecideNothing() {
         coordinator.behave(request -> new Answer(200, "{\"closedFor\":\"PT4M\"}"));
         assertThat(client.renew("c", BANK, "i-1", LEASE, BUDGET))
                 .isEqualTo(new LeaseReply(null, Duration.ofMinutes(4)));
@@ -191,7 +197,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void leavingIsAskedFor() {
+    void sendsADeregistration() {
         client.leave(BANK, "i-1", BUDGET);
 
         assertThat(only().method()).isEqualTo("DELETE");
@@ -199,7 +205,7 @@ class CoordinatorClientTest {
     }
 
     @Test
-    void withoutAnyCoordinatorThereIsNoClient() {
+    void clientRequiresAtLeastOneCoordinator() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new CoordinatorSettings(List.of(), null, BUDGET, BUDGET, BUDGET));
     }

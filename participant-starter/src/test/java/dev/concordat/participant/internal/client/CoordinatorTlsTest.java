@@ -15,7 +15,7 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Coordinators that speak https, and let in who shows a certificate. */
+/** Tests coordinators that use HTTPS and require a client certificate. */
 class CoordinatorTlsTest {
 
     private static final Duration SOON = Duration.ofMillis(300);
@@ -24,7 +24,7 @@ class CoordinatorTlsTest {
     private static final Authority COORDINATORS = Authority.named("coordinators");
     private static final Authority SERVICES = Authority.named("services");
 
-    /** Of the same name, so that its certificates are shown to those who want one of the other. */
+    /** A CA with the same name, so that the client presents its certificates to servers that request the real CA's. */
     private static final Authority IMPOSTOR = Authority.named("services");
 
     private final StubCoordinator coordinator =
@@ -45,7 +45,7 @@ class CoordinatorTlsTest {
     }
 
     @Test
-    void aCoordinatorSeesWhoAsksAndAfterARenewalTheNewCertificate() {
+    void coordinatorSeesTheClientCertificateAndItsRenewal() {
         assertThat(ask(BUDGET)).isInstanceOf(RequestResult.Answered.class);
 
         own.set(SERVICES.certify("bank renewed").trusting(COORDINATORS));
@@ -54,9 +54,9 @@ class CoordinatorTlsTest {
         assertThat(coordinator.subjects()).containsExactly("CN=bank", "CN=bank renewed");
     }
 
-    /** What was refused is known where the reason arrives before the end of the connection, so this is not asked for. */
+    /** The reason is not asserted, because it is known only if it arrives before the connection closes. */
     @Test
-    void whoHasNoCertificateOrAnExpiredOrAForeignOneIsNotHeard() {
+    void missingExpiredOrForeignCertificateIsRejected() {
         for (SSLContext refused : List.of(
                 Certified.nobodyTrusting(COORDINATORS),
                 SERVICES.expired("bank").trusting(COORDINATORS),
@@ -69,10 +69,10 @@ class CoordinatorTlsTest {
     }
 
     @Test
-    void aCoordinatorOfAnotherAuthorityIsToldNothingAndTheReasonNamesTheRemedy() {
+    void coordinatorOfAnotherCaGetsNoRequestAndTheErrorHasARemedy() {
         own.set(SERVICES.certify("bank").trusting(SERVICES));
 
-        // On a busy machine the time may be over before the certificate has arrived.
+        // On a busy machine the request may time out before the certificate arrives.
         await().untilAsserted(() -> assertThat(ask(SOON))
                 .isInstanceOfSatisfying(RequestResult.NotDelivered.class, result -> assertThat(result.toString())
                         .contains("no authority that is trusted here")

@@ -16,19 +16,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is made of answers that came over HTTP, from a coordinator or from something in front of it. */
+/** Tests the interpretation of HTTP responses from a coordinator or from a proxy in front of it. */
 class CoordinatorTransportTest {
 
     private static final String PROBLEM = "application/problem+json";
     private static final String UNAVAILABLE = "{\"type\":\"urn:concordat:problem:unavailable\"}";
 
-    /** For what is lost, however soon the time is over. */
+    /** For requests that count as lost however short the timeout is. */
     private static final Duration SHORT = Duration.ofMillis(300);
 
     /** For several attempts. */
     private static final Duration LONG = Duration.ofSeconds(1);
 
-    /** For an answer that ends it. */
+    /** For requests that a response ends early. */
     private static final Duration LONGEST = Duration.ofSeconds(20);
 
     private static final TransactionId TRANSACTION = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
@@ -41,17 +41,17 @@ class CoordinatorTransportTest {
     }
 
     @Test
-    void whatACoordinatorRefusesWasNotDelivered() {
+    void coordinatorsRejectionCountsAsNotDelivered() {
         coordinator.behave(StubCoordinator::refusing);
 
         assertThat(refused()).isInstanceOf(RequestResult.NotDelivered.class);
         assertThat(undecided()).isInstanceOf(CommitReply.NothingDecided.class);
     }
 
-    /** A second is not enough for another attempt then. */
+    /** The budget of one second then leaves no time for another attempt. */
     @ParameterizedTest
     @CsvSource({"503, overloaded, 1", "429, rate-limited, 10"})
-    void whoHasTooMuchToDoIsNotAskedBeforeItsTime(int status, String slug, int seconds) {
+    void overloadedNodeIsNotRetriedBeforeRetryAfter(int status, String slug, int seconds) {
         coordinator.behave(request -> refusal(status, slug, seconds));
 
         send(LONG);
@@ -59,10 +59,10 @@ class CoordinatorTransportTest {
         assertThat(coordinator.requests()).hasSize(1);
     }
 
-    /** A leader is there sooner than after the whole second that a header can name. */
+    /** A new leader is elected in less than the one second that Retry-After can express. */
     @ParameterizedTest
     @CsvSource({"503, unavailable, 1", "503, overloaded, 100", "503, overloaded, -1"})
-    void othersAreAskedAgainSoon(int status, String slug, int seconds) {
+    void otherRejectionsAreRetriedSoon(int status, String slug, int seconds) {
         coordinator.behave(request -> refusal(status, slug, seconds));
 
         send(LONG);
@@ -76,7 +76,7 @@ class CoordinatorTransportTest {
     }
 
     @Test
-    void whatAProxyRefusesMayHaveBeenDecided() {
+    void requestRejectedByAProxyMayHaveBeenDecided() {
         coordinator.behave(StubCoordinator::proxying);
 
         assertThat(send(SHORT)).isInstanceOf(RequestResult.Lost.class);
@@ -84,7 +84,7 @@ class CoordinatorTransportTest {
     }
 
     @Test
-    void afterAProxysRefusalTheCoordinatorsAreAskedAgain() {
+    void retriesTheCoordinatorsAfterAProxysRejection() {
         AtomicInteger asked = new AtomicInteger();
         coordinator.behave(request ->
                 asked.incrementAndGet() == 1 ? StubCoordinator.proxying(request) : StubCoordinator.committing(request));
@@ -95,7 +95,7 @@ class CoordinatorTransportTest {
     }
 
     @Test
-    void aProxysRefusalIsNotMadeUpForByACoordinatorsThatFollows() {
+    void laterCoordinatorRejectionDoesNotOverrideAProxys() {
         AtomicInteger asked = new AtomicInteger();
         coordinator.behave(request ->
                 asked.incrementAndGet() == 1 ? StubCoordinator.proxying(request) : StubCoordinator.refusing(request));
@@ -123,7 +123,7 @@ class CoordinatorTransportTest {
                 "application/problem+json               | null                                         | Lost",
             },
             quoteCharacter = '`')
-    void onlyAProblemOfACoordinatorPromises(String contentType, String body, String said) {
+    void onlyACoordinatorsProblemProvesNothingWasDecided(String contentType, String body, String said) {
         String json = body.replace('\'', '"');
         coordinator.behave(request -> new StubCoordinator.Answer(503, contentType, json));
 
@@ -133,7 +133,7 @@ class CoordinatorTransportTest {
 
     @ParameterizedTest
     @ValueSource(ints = {302, 400, 401, 403, 404, 408, 409, 410, 413, 421})
-    void theErrorPageOfAProxySaysNothingOfTheDecision(int status) {
+    void proxysErrorPageLeavesTheOutcomeUnknown(int status) {
         coordinator.behave(request -> new StubCoordinator.Answer(status, "text/html", "<h1>transaction-unknown</h1>"));
 
         assertThat(commit(SHORT)).isInstanceOf(CommitReply.Unknown.class);
@@ -149,7 +149,7 @@ class CoordinatorTransportTest {
     }
 
     @Test
-    void anEmptyRefusalPromisesNothing() {
+    void emptyRejectionCountsAsLost() {
         coordinator.behave(request -> new StubCoordinator.Answer(503, PROBLEM, ""));
 
         assertThat(send(SHORT)).isInstanceOf(RequestResult.Lost.class);
@@ -157,7 +157,7 @@ class CoordinatorTransportTest {
 
     @ParameterizedTest
     @CsvSource({"200, 0, Answered", "200, 1, Lost", "503, 0, NotDelivered", "503, 1, Lost"})
-    void anAnswerThatIsTooLongIsLost(int status, int over, String said) {
+    void oversizedResponseCountsAsLost(int status, int over, String said) {
         String body = UNAVAILABLE + " ".repeat(BoundedBody.MAX_BYTES - UNAVAILABLE.length() + over);
         coordinator.behave(request -> new StubCoordinator.Answer(status, body));
 
@@ -170,9 +170,9 @@ class CoordinatorTransportTest {
         assertThat(reply.getClass().getSimpleName()).isEqualTo(said);
     }
 
-    /** An application that takes part in nothing itself is told so by no lease. */
+    /** An application that does not participate has no lease from which to learn the leader. */
     @Test
-    void theLeaderIsAskedFirstOnceAnotherOneHasNamedIt() {
+    void leaderIsTriedFirstOnceAnotherNodeNamesIt() {
         try (StubCoordinator leader = new StubCoordinator()) {
             coordinator.follow(leader);
             CoordinatorClient client = new CoordinatorClient(new CoordinatorSettings(
@@ -187,7 +187,10 @@ class CoordinatorTransportTest {
         }
     }
 
-    /** After one attempt that was not heard, as on a machine that stands still, refusals promise nothing: once more. */
+    /**
+     * Retries a lost request. After one timed-out attempt, as on a paused machine, rejections no longer prove that
+     * nothing was decided.
+     */
     private RequestResult refused() {
         RequestResult reply = send(LONG);
         for (int again = 0; again < 2 && reply instanceof RequestResult.Lost; again++) {

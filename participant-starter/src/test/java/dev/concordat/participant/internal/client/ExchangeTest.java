@@ -16,7 +16,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** What a request does about nodes that refuse, break off or say nothing. */
+/** Tests how a request handles nodes that refuse it, drop the connection or do not respond. */
 class ExchangeTest {
 
     private static final RequestResult ANSWER = new RequestResult.Answered(200, "{}");
@@ -29,7 +29,7 @@ class ExchangeTest {
     private final HedgeBudget hedges = new HedgeBudget();
 
     @Test
-    void anAnswerOfTheFirstNodeIsTakenAndNoOtherIsAsked() {
+    void firstNodesResponseIsUsedAndNoOtherIsCalled() {
         Script nodes = new Script(node -> done(ANSWER));
 
         assertThat(run(nodes, LONG, LONG)).isEqualTo(ANSWER);
@@ -48,7 +48,7 @@ class ExchangeTest {
     }
 
     @Test
-    void aNodeThatSaysNothingIsDoubledByTheNext() {
+    void silentNodeIsHedgedWithTheNext() {
         CompletableFuture<RequestResult> silent = new CompletableFuture<>();
         Script nodes = new Script(node -> node == 0 ? silent : done(ANSWER));
 
@@ -60,7 +60,7 @@ class ExchangeTest {
     }
 
     @Test
-    void aSlowNodeThatAnswersFirstAfterAllStaysPreferred() {
+    void slowNodeThatRespondsFirstStaysPreferred() {
         CompletableFuture<RequestResult> slow = new CompletableFuture<>();
         Script nodes = new Script(node -> {
             if (node == 0) {
@@ -76,7 +76,7 @@ class ExchangeTest {
     }
 
     @Test
-    void atMostTwoNodesAreAskedAtATime() {
+    void atMostTwoNodesAreCalledConcurrently() {
         Script nodes = new Script(node -> new CompletableFuture<>());
 
         assertThat(run(nodes, SHORT, Duration.ofSeconds(3))).isInstanceOf(RequestResult.Lost.class);
@@ -85,7 +85,7 @@ class ExchangeTest {
     }
 
     @Test
-    void aNodeThatSaysNothingIsAskedAloneOnceTheBudgetOfDoublingsIsSpent() {
+    void silentNodeIsNotHedgedOnceTheBudgetIsSpent() {
         while (hedges.spend()) {
             assertThat(hedges).isNotNull();
         }
@@ -103,28 +103,28 @@ class ExchangeTest {
     }
 
     @Test
-    void whatEveryNodeRefusedWasNotDelivered() {
+    void requestRefusedByEveryNodeWasNotDelivered() {
         Script nodes = new Script(node -> done(REFUSED));
 
         assertThat(run(nodes, LONG, Duration.ofMillis(300))).isInstanceOf(RequestResult.NotDelivered.class);
     }
 
     @Test
-    void oneLostAnswerMakesTheOutcomeUnknownWhateverOthersSay() {
+    void oneLostResponseMakesTheOutcomeUnknownDespiteRefusals() {
         Script nodes = new Script(node -> done(node == 0 ? BROKEN : REFUSED));
 
         assertThat(run(nodes, LONG, Duration.ofMillis(300))).isInstanceOf(RequestResult.Lost.class);
     }
 
     @Test
-    void aSilentNodeBesideOneThatRefusesLeavesTheOutcomeUnknown() {
+    void silentNodeAndARefusingNodeLeaveTheOutcomeUnknown() {
         Script nodes = new Script(node -> node == 0 ? new CompletableFuture<>() : done(REFUSED));
 
         assertThat(run(nodes, SHORT, Duration.ofMillis(300))).isInstanceOf(RequestResult.Lost.class);
     }
 
     @Test
-    void aRejectionByTheOnlyNodeThatWasAskedIsTaken() {
+    void rejectionByTheOnlyCalledNodeIsFinal() {
         Script nodes = new Script(node -> done(REJECTION));
 
         assertThat(run(nodes, LONG, LONG)).isEqualTo(REJECTION);
@@ -133,7 +133,7 @@ class ExchangeTest {
     }
 
     @Test
-    void aRejectionBesideASlowNodeDoesNotStandForItsAnswer() {
+    void rejectionDoesNotReplaceASlowNodesResponse() {
         CompletableFuture<RequestResult> slow =
                 new CompletableFuture<RequestResult>().completeOnTimeout(ANSWER, 100, TimeUnit.MILLISECONDS);
         Script nodes = new Script(node -> node == 0 ? slow : done(REJECTION));
@@ -142,7 +142,7 @@ class ExchangeTest {
     }
 
     @Test
-    void aRejectionAfterALostAnswerLeavesTheOutcomeUnknown() {
+    void rejectionAfterALostResponseLeavesTheOutcomeUnknown() {
         Script nodes = new Script(node -> done(node == 0 ? BROKEN : REJECTION));
 
         assertThat(run(nodes, LONG, Duration.ofMillis(600))).isInstanceOf(RequestResult.Lost.class);
@@ -161,7 +161,7 @@ class ExchangeTest {
         return CompletableFuture.completedFuture(reply);
     }
 
-    /** Answers as told, and writes down who was asked. */
+    /** Returns scripted responses and records which nodes were called. */
     private static final class Script implements Nodes {
 
         private final Function<Integer, CompletableFuture<RequestResult>> answers;

@@ -13,7 +13,7 @@ import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How the thread of a request waits. */
+/** Tests how the thread of a request waits. */
 class ExchangeWaitsTest {
 
     private static final RequestResult REFUSED = new RequestResult.NotDelivered("503");
@@ -59,7 +59,7 @@ class ExchangeWaitsTest {
     }
 
     @Test
-    void nodesThatRefuseAreNotAskedWithoutAPause() {
+    void refusingNodesAreRetriedOnlyAfterAPause() {
         run(Duration.ofMillis(500), node -> CompletableFuture.completedFuture(REFUSED));
 
         assertThat(asked).hasValueBetween(2, 60);

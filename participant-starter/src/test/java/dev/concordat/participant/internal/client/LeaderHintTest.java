@@ -19,7 +19,7 @@ class LeaderHintTest {
     private static final TransactionId TRANSACTION = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
 
     @Test
-    void theSameLeaderIsNewsOnceAMinute() {
+    void sameLeaderHintIsAppliedOnceAMinute() {
         AtomicLong now = new AtomicLong();
         LeaderHint hint = new LeaderHint(now::get);
 
@@ -33,7 +33,7 @@ class LeaderHintTest {
     }
 
     @Test
-    void whoIsNamedAsLeaderIsAskedFirst() {
+    void hintedLeaderIsTriedFirst() {
         try (StubCoordinator follower = new StubCoordinator();
                 StubCoordinator leader = new StubCoordinator()) {
             follower.behave(request -> new Answer(200, "{\"leader\":\"" + leader.url() + "\"}"));

@@ -31,7 +31,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** With OpenTelemetry, and no exporter: the coordinators are told of the trace that the application is in. */
+/** Tests that requests to the coordinators carry the application's trace. Uses OpenTelemetry without an exporter. */
 class ObservedDecisionsTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
@@ -59,7 +59,7 @@ class ObservedDecisionsTest {
     }
 
     @Test
-    void aDecisionIsPartOfTheTraceThatItsCallerIsIn() {
+    void decisionIsPartOfTheCallersTrace() {
         trace();
 
         String traceId = Objects.requireNonNull(
@@ -75,7 +75,7 @@ class ObservedDecisionsTest {
     }
 
     @Test
-    void whereNobodyTracesNothingIsSent() {
+    void sendsNoTraceHeaderWithoutTracing() {
         client.commit(ID, List.of(), BUDGET, BUDGET);
 
         assertThat(coordinator.requests())
@@ -105,16 +105,16 @@ class ObservedDecisionsTest {
         context.getSetter().set(Objects.requireNonNull(context.getCarrier()), name, value);
     }
 
-    /** What else travels with a trace concerns the services, and may be nothing that a header can hold. */
+    /** Baggage concerns only the services, and may contain values that are invalid in a header. */
     @Test
-    void baggageStaysAtHome() {
+    void baggageIsNotSent() {
         handle(context -> send(context, "customer", "\u0141ukasz"), context -> {});
 
         assertThat(client.commit(ID, List.of(), BUDGET, BUDGET)).isEqualTo(new CommitReply.Committed(true));
     }
 
     @Test
-    void whoeverFailsToLookOnChangesNothingOfTheOutcome() {
+    void failingObservationHandlerDoesNotChangeTheOutcome() {
         handle(context -> {}, context -> {
             throw new IllegalStateException("no room for another meter");
         });
@@ -124,7 +124,7 @@ class ObservedDecisionsTest {
     }
 
     @Test
-    void whoeverCannotBeginToLookKeepsNobodyFromAsking() {
+    void observationThatFailsToStartDoesNotBlockTheRequest() {
         handle(
                 context -> {
                     throw new IllegalStateException("no tracer");
@@ -135,7 +135,7 @@ class ObservedDecisionsTest {
     }
 
     @Test
-    void aTimerSaysWhatWasAskedAndAnswered() {
+    void timerRecordsTheRequestAndItsResult() {
         SimpleMeterRegistry meters = new SimpleMeterRegistry();
         registry.observationConfig().observationHandler(new DefaultMeterObservationHandler(meters));
 

@@ -15,12 +15,12 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Branches that are held open, coordinators of builds that do not know them, and where instances are. */
+/** Tests requests with held branches, older coordinators that do not support them, and the lookup of instance URLs. */
 class OlderCoordinatorsTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
 
-    /** Of what nobody answers usably: all of it is waited. */
+    /** For requests that get no usable response, and therefore use the whole timeout. */
     private static final Duration SHORT = Duration.ofMillis(500);
 
     private static final TransactionId ID = TransactionId.parse("01JD7V9K2M3N4P5Q6R7S8T9VWX");
@@ -49,21 +49,21 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void aBranchThatStillHasToVoteHasTwoThirdsOfTheTime() {
+    void pendingVoteGetsTwoThirdsOfTheTime() {
         client.commit(ID, List.of(VOTED, HELD), Duration.ofSeconds(9), Duration.ofSeconds(9));
 
         assertThat(bodies().get(0)).containsPattern("\"[a-zA-Z]*imeout[a-zA-Z]*\":(\"PT6S\"|6000|6\\.0*)");
     }
 
     @Test
-    void aListOfVotesSaysNoTimeForVoting() {
+    void completeVotesSendNoVotingTimeout() {
         client.commit(ID, List.of(VOTED), Duration.ofSeconds(9), Duration.ofSeconds(9));
 
         assertThat(bodies().get(0)).doesNotContain("imeout");
     }
 
     @Test
-    void aCommitThatIsRefusedBecauseAnInstanceIsNamedDecidedNothing() {
+    void commitRejectedForTheInstanceFieldDecidedNothing() {
         coordinator.behave(request -> UNKNOWN_FIELD);
 
         assertThat(client.commit(ID, List.of(VOTED, HELD), BUDGET, BUDGET))
@@ -72,7 +72,7 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void anyOtherRefusalIsNotMistakenForIt() {
+    void otherRejectionIsNotMistakenForAnOlderCoordinator() {
         coordinator.behave(request -> UNKNOWN_FIELD);
         assertThat(detail(client.commit(ID, List.of(VOTED), BUDGET, BUDGET))).doesNotContain("upgrade them");
 
@@ -88,7 +88,7 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void anAbortThatIsRefusedBecauseAnInstanceIsNamedIsToldWithoutIt() {
+    void abortRejectedForTheInstanceFieldIsResentWithoutIt() {
         coordinator.behave(
                 request -> request.body().contains("instance") ? UNKNOWN_FIELD : StubCoordinator.committing(request));
 
@@ -103,7 +103,7 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void instancesAreThoseOfTheParticipantThatAreUp() {
+    void listsOnlyTheParticipantsLiveInstances() {
         coordinator.behave(request -> new Answer(200, """
                 {"participants":[
                   {"participant":"bank","instances":[
@@ -118,7 +118,7 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void whereNobodySaysWhereTheyAreNoneAreKnown() {
+    void listsNoInstancesWithoutAUsableResponse() {
         coordinator.behave(request -> new Answer(
                 404,
                 "{\"participants\":[{\"participant\":\"bank\",\"instances\":"
@@ -128,7 +128,7 @@ class OlderCoordinatorsTest {
     }
 
     @Test
-    void anAddressMayEndWithASlash() {
+    void urlMayEndWithASlash() {
         client("/").commit(ID, List.of(VOTED), BUDGET, BUDGET);
 
         assertThat(coordinator.requests().get(0).path()).isEqualTo("/v1/transactions/" + ID + "/commit");

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** New participants and older coordinators, which refuse the fields that they do not know. */
+/** Tests new participants against older coordinators, which reject unknown fields. */
 class OlderNodesTest {
 
     private static final String ID = "01JD7V9K2M3N4P5Q6R7S8T9VWX";
@@ -50,7 +50,7 @@ class OlderNodesTest {
     }
 
     @Test
-    void aCoordinatorIsToldWhoAsks() {
+    void inquiryNamesTheParticipant() {
         coordinator.behave(request -> new StubCoordinator.Answer(200, OUTCOME));
 
         assertThat(ask()).isPresent();
@@ -59,7 +59,7 @@ class OlderNodesTest {
     }
 
     @Test
-    void anOlderOneThatRefusesTheFieldIsAskedWithoutItAndRemembered() {
+    void olderNodeIsRetriedWithoutTheFieldAndRemembered() {
         coordinator.behave(OlderNodesTest::older);
 
         assertThat(ask()).isPresent();
@@ -70,7 +70,7 @@ class OlderNodesTest {
     }
 
     @Test
-    void whatIsRefusedEitherWayIsRememberedOfNobody() {
+    void nodeThatRejectsBothFormsIsNotRememberedAsOlder() {
         coordinator.behave(request -> new StubCoordinator.Answer(400, INVALID));
 
         assertThat(ask()).isEmpty();
@@ -80,7 +80,7 @@ class OlderNodesTest {
     }
 
     @Test
-    void aNodeThatIsUpgradedIsToldAgainWhoAsks() {
+    void upgradedNodeGetsTheParticipantNameAgain() {
         AtomicLong now = new AtomicLong(Long.MAX_VALUE - 7);
         OlderNodes older = new OlderNodes(2, now::get);
         var refused = CompletableFuture.<RequestResult>completedFuture(new RequestResult.Answered(400, INVALID));

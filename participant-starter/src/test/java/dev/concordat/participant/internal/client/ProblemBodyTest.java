@@ -17,18 +17,18 @@ class ProblemBodyTest {
                 "application/problem+json;charset=utf-8",
                 " Application/Problem+JSON ; q=1"
             })
-    void isReadOfAProblem(String contentType) {
+    void isReadFromAProblemResponse(String contentType) {
         assertThat(ProblemBody.typeOf(contentType, PROBLEM)).isEqualTo("urn:concordat:problem:unavailable");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "application/json", "text/plain", "application/problem+xml"})
-    void isNotReadOfAnythingElse(String contentType) {
+    void isNotReadFromOtherResponses(String contentType) {
         assertThat(ProblemBody.typeOf(contentType, PROBLEM)).isEmpty();
     }
 
     @Test
-    void isEmptyWhereThereIsNoneOrItCannotBeRead() {
+    void isEmptyIfMissingOrUnreadable() {
         assertThat(ProblemBody.typeOf("application/problem+json", "{}")).isEmpty();
         assertThat(ProblemBody.typeOf("application/problem+json", "{\"type\":{}}"))
                 .isEmpty();

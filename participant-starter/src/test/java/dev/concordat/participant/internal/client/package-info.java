@@ -1,4 +1,4 @@
-/** Tests of requests to coordinators that answer wrongly, late or not at all. */
+/** Tests of requests to coordinators that respond incorrectly, late or not at all. */
 @NullMarked
 package dev.concordat.participant.internal.client;
 

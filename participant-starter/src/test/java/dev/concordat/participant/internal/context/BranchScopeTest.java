@@ -18,7 +18,7 @@ class BranchScopeTest {
     private final BranchScope scope = new BranchScope(ID, book, Duration.ofNanos(10), () -> nanos);
 
     @Test
-    void itsTimeRunsOutAndIsNeverNegative() {
+    void remainingTimeRunsOutAndIsNeverNegative() {
         assertThat(scope.timeLeft()).isEqualTo(Duration.ofNanos(10));
         nanos += 7;
         assertThat(scope.timeLeft()).isEqualTo(Duration.ofNanos(3));
@@ -27,7 +27,7 @@ class BranchScopeTest {
     }
 
     @Test
-    void itKnowsItsTransactionItsBookAndTheLastRemark() {
+    void exposesItsTransactionRegistryAndLastHint() {
         assertThat(scope.transaction()).isEqualTo(ID);
         assertThat(scope.book()).isSameAs(book);
         assertThat(scope.hint()).isEmpty();
@@ -37,7 +37,7 @@ class BranchScopeTest {
     }
 
     @Test
-    void aThreadIsBoundInPairs() {
+    void closingABindingRestoresThePreviousScope() {
         BranchScope other = new BranchScope(ID, book, Duration.ofNanos(10), () -> nanos);
         try (BranchScope.Binding outer = scope.bind()) {
             try (BranchScope.Binding none = BranchScope.bindNone()) {

@@ -10,24 +10,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Which line of code is named. */
+/** Tests which line of code is reported as the call site. */
 class CallSitesTest {
 
     private static final String HERE = "dev.concordat.participant.internal.context.CallSitesTest.";
 
     @Test
-    void theInnermostLineOfTheApplicationIsNamed() {
+    void reportsTheInnermostApplicationLine() {
         assertThat(Caller.call(new CallSites(List.of("dev.concordat.participant"))))
                 .startsWith("dev.concordat.participant.internal.context.CallSitesTest$Caller.call(CallSitesTest.java:");
     }
 
     @Test
-    void whereThePackagesOfTheApplicationAreUnknownTheFirstThatIsOfNoFrameworkIsNamed() {
+    void reportsTheFirstNonFrameworkLineIfPackagesAreUnknown() {
         assertThat(Caller.call(new CallSites(List.of("no.such")))).contains("CallSitesTest$Caller.call(");
     }
 
     @Test
-    void aThreadWithoutALineOfTheApplicationIsNamedItself() throws InterruptedException {
+    void reportsTheThreadIfItHasNoApplicationLine() throws InterruptedException {
         AtomicReference<String> found = new AtomicReference<>();
         CallSites sites = new CallSites(List.of());
         Thread thread = new Thread(new Bare(sites, found), "reaper");
@@ -38,7 +38,7 @@ class CallSitesTest {
     }
 
     @Test
-    void nobodyLooksBeyondTheLineThatIsNamed() {
+    void stackWalkStopsAtTheReportedLine() {
         AtomicInteger looked = new AtomicInteger();
         Stream<StackFrame> endless = Stream.concat(
                         Stream.of(
@@ -56,7 +56,7 @@ class CallSitesTest {
     }
 
     @Test
-    void whereNoLineOfTheApplicationComesTheLookingEnds() {
+    void stackWalkEndsWithoutAnApplicationLine() {
         AtomicInteger looked = new AtomicInteger();
         Stream<StackFrame> endless = Stream.<StackFrame>generate(
                         () -> new Frame(java.util.ArrayList.class, "ArrayList.java"))

@@ -36,7 +36,7 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void workRunsOnADaemonOfItsOwn() {
+    void workRunsOnADedicatedDaemonThread() {
         AtomicReference<Thread> thread = new AtomicReference<>();
 
         assertThat(threads.run(() -> thread.set(Thread.currentThread()))).isTrue();
@@ -47,7 +47,7 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void whatHasNoRoomIsNotRunAndSaidSo() {
+    void rejectsWorkWhenTheQueueIsFull() {
         assertThat(threads.run(this::block)).isTrue();
         await().until(() -> begun.get() == 1);
         assertThat(threads.run(this::block)).isTrue();
@@ -59,7 +59,7 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void closingBreaksOffWhatDoesNotEndInTime() {
+    void closeInterruptsWorkThatDoesNotEndInTime() {
         threads.run(this::block);
         await().until(() -> begun.get() == 1);
         threads.run(this::block);
@@ -72,7 +72,7 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void closingWaitsForWhatEndsInTime() {
+    void closeWaitsForWorkThatEndsInTime() {
         CallbackThreads patient = new CallbackThreads(1, 1, Duration.ofSeconds(40));
         patient.run(this::block);
         await().until(() -> begun.get() == 1);
@@ -89,7 +89,7 @@ class CallbackThreadsTest {
     }
 
     @Test
-    void whoIsInterruptedWhileClosingStaysSo() {
+    void closePreservesTheInterruptFlag() {
         threads.run(this::block);
         await().until(() -> begun.get() == 1);
         Thread.currentThread().interrupt();

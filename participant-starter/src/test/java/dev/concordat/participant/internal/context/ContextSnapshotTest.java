@@ -50,7 +50,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void wrappedWorkIsInTheScopeOnWhicheverThreadAndLeavesThatThreadAsItWas() throws Exception {
+    void wrappedWorkRunsInTheScopeOnAnyThreadAndRestoresIt() throws Exception {
         Callable<Optional<BranchScope>> work;
         try (BranchScope.Binding bound = scope.bind()) {
             work = GlobalTransactionContext.wrap((Callable<Optional<BranchScope>>) BranchScope::current);
@@ -61,7 +61,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void eachTaskOfAWrappedExecutorBelongsToTheScopeOfWhoeverSubmitsIt() throws Exception {
+    void wrappedExecutorRunsEachTaskInItsSubmittersScope() throws Exception {
         ExecutorService carrying = GlobalTransactionContext.wrap(Executors.newSingleThreadExecutor());
         BranchScope other = scope(Duration.ofSeconds(20));
         Future<Optional<BranchScope>> first;
@@ -81,7 +81,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void theScopeWaitsForWorkThatIsHandedOverAndNotBegun() throws Exception {
+    void scopeWaitsForSubmittedWorkThatHasNotStarted() throws Exception {
         FutureTask<Void> work;
         try (BranchScope.Binding bound = scope.bind()) {
             work = new FutureTask<>(GlobalTransactionContext.wrap(() -> null));
@@ -96,7 +96,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void workThatHandsMoreOverIsWaitedForToo() throws Exception {
+    void scopeWaitsForWorkSubmittedByOtherWork() throws Exception {
         CountDownLatch inner = new CountDownLatch(1);
         try (BranchScope.Binding bound = scope.bind()) {
             pool.execute(GlobalTransactionContext.wrap(() -> pool.execute(GlobalTransactionContext.wrap(() -> {
@@ -113,7 +113,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void workThatHasNotEndedWhenTheTimeIsUpDoomsTheTransactionAndIsNamed() {
+    void workUnfinishedAtTheTimeoutForcesAnAbortAndIsNamed() {
         BranchScope hurried = scope(Duration.ofMillis(50));
         try (BranchScope.Binding bound = hurried.bind()) {
             Runnable never = GlobalTransactionContext.wrap(() -> {});
@@ -126,7 +126,7 @@ class ContextSnapshotTest {
         assertThat(hurried.book().rollbackOnly().map(AbortCause::reason)).hasValue("unfinished-work");
         assertThat(hurried.book().rollbackOnly().map(AbortCause::detail).orElse(""))
                 .contains("2 in total")
-                .contains("HandOverTest.workThatHasNotEndedWhenTheTimeIsUp")
+                .contains("ContextSnapshotTest.workUnfinishedAtTheTimeout")
                 .contains("(not started)")
                 .contains("GlobalTransactionContext.outside");
     }
@@ -145,7 +145,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void tasksThatAShutdownThrowsAwayAreNotWaitedFor() throws Exception {
+    void tasksDiscardedByAShutdownAreNotWaitedFor() throws Exception {
         ExecutorService one = Executors.newSingleThreadExecutor();
         CountDownLatch busy = new CountDownLatch(1);
         one.execute(() -> {
@@ -166,7 +166,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void aCancelledTaskThatNeverBeganIsNotWaitedForAndCannotBeginAnyMore() {
+    void taskCancelledBeforeItStartsIsNotAwaitedAndCannotStart() {
         ContextSnapshot handOver;
         try (BranchScope.Binding bound = scope.bind()) {
             handOver = ContextSnapshot.capture().orElseThrow();
@@ -185,7 +185,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void workThatBeginsAfterTheEndFindsAScopeThatTakesNothingIn() {
+    void workThatStartsAfterTheEndFindsAClosedScope() {
         AtomicReference<@Nullable Throwable> refusal = new AtomicReference<>();
         Runnable work;
         try (BranchScope.Binding bound = scope.bind()) {
@@ -203,7 +203,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void whoWaitsDoesNotWaitForItself() {
+    void waitingTaskDoesNotWaitForItself() {
         ContextSnapshot handOver;
         try (BranchScope.Binding bound = scope.bind()) {
             handOver = ContextSnapshot.capture().orElseThrow();
@@ -228,7 +228,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void whatIsSaidToStayOutsideIsNeitherInTheScopeNorAStray() throws Exception {
+    void optedOutWorkIsNeitherInTheScopeNorStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
             Callable<Boolean> outside = GlobalTransactionContext.outside(() ->
                     BranchScope.current().isEmpty() && BranchScope.strayedFrom().isEmpty());
@@ -277,7 +277,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void workThatFailsBeforeItTookPartIsMissedByNobodyWhateverOthersDoMeanwhile() {
+    void failureBeforeParticipatingDoesNotAbortDespiteOtherWork() {
         failedAfter(() -> {
             Future<?> other = pool.submit(() -> scope.book().openCall());
             assertThat(other).succeedsWithin(Duration.ofSeconds(10));
@@ -287,14 +287,14 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void workThatFailsAfterItTookPartDoomsTheTransaction() {
+    void failureAfterParticipatingForcesAnAbort() {
         failedAfter(() -> scope.book().openCall());
 
         assertThat(scope.book().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
     }
 
     @Test
-    void whatALibraryDoesMayBeTheWorkOfAnyTask() {
+    void workOnALibraryThreadIsAttributedToAnyTask() {
         failedAfter(() -> {
             Future<?> library = pool.submit(() -> {
                 BranchScope.adopt(scope);
@@ -308,7 +308,7 @@ class ContextSnapshotTest {
     }
 
     @Test
-    void aLibraryThatIsInTheMiddleOfItsWorkIsWaitedFor() throws Exception {
+    void scopeWaitsForALibraryThreadThatAdoptedIt() throws Exception {
         CountDownLatch adopted = new CountDownLatch(1);
         Future<?> library = pool.submit(() -> {
             BranchScope.adopt(scope);

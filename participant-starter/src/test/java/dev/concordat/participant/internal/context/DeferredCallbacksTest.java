@@ -29,7 +29,7 @@ import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** What of Spring and of the application waits for the outcome, what does not, and where each of it runs. */
+/** Tests which Spring and application callbacks wait for the outcome, and on which thread each runs. */
 @Timeout(60)
 class DeferredCallbacksTest {
 
@@ -51,7 +51,7 @@ class DeferredCallbacksTest {
         threads.close();
     }
 
-    /** Local transactions that prepare as they end, without a database. */
+    /** A transaction manager whose transactions prepare as they end, without a database. */
     private final class LocalTransactions extends AbstractPlatformTransactionManager {
 
         private static final long serialVersionUID = 1L;
@@ -88,7 +88,7 @@ class DeferredCallbacksTest {
         Awaitility.await().atMost(SOON).untilAsserted(() -> assertThat(heard).containsExactly(expected));
     }
 
-    /** As a user writes it. */
+    /** A typical application callback. */
     private final class Sends implements TransactionSynchronization {
         @Override
         public void afterCommit() {
@@ -97,7 +97,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void whatIsToBeDoneAfterTheCommitIsDoneAfterTheOutcomeOnItsOwnThreads() {
+    void afterCommitRunsAfterTheOutcomeOnCallbackThreads() {
         inTransaction(() -> register(new Sends()));
         assertThat(heard).isEmpty();
 
@@ -107,7 +107,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void anOutcomeThatComesTwiceIsHeardOnce() {
+    void duplicateOutcomeRunsCallbacksOnce() {
         inTransaction(() -> register(new Sends()));
 
         callbacks.fire(KEY, true);
@@ -117,7 +117,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void afterAnAbortNothingIsDoneAfterTheCommit() {
+    void afterCommitDoesNotRunAfterAnAbort() {
         inTransaction(() -> {
             register(new Sends());
             register(new Notes());
@@ -128,7 +128,7 @@ class DeferredCallbacksTest {
         awaitHeard("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
     }
 
-    /** Looks at the status. */
+    /** A callback that reads the status. */
     private final class Notes implements TransactionSynchronization {
         @Override
         public void afterCompletion(int status) {
@@ -136,7 +136,7 @@ class DeferredCallbacksTest {
         }
     }
 
-    /** Looks at nothing, and is of no package that anybody knows. */
+    /** A callback that ignores the status and is not in any known package. */
     private final class CleansUp implements TransactionSynchronization {
         @Override
         public void afterCompletion(int status) {
@@ -145,7 +145,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void whoeverDoesNotLookAtTheStatusCleansUpWhereItWasRegistered() {
+    void callbackThatIgnoresTheStatusRunsOnItsOwnThread() {
         inTransaction(() -> register(new CleansUp()));
 
         assertThat(heard).containsExactly("cleaned on " + Thread.currentThread().getName());
@@ -153,7 +153,7 @@ class DeferredCallbacksTest {
         assertThat(heard).hasSize(1);
     }
 
-    /** What belongs to the thread, as connections and sessions do. */
+    /** A callback that is bound to the thread, as connections and sessions are. */
     private final class Session implements TransactionSynchronization {
         @Override
         public void suspend() {
@@ -168,7 +168,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void whatIsSuspendedWithItsThreadEndsThereWithItsLocalTransaction() {
+    void threadBoundCallbackEndsWithItsLocalTransaction() {
         inTransaction(() -> register(new Session()));
 
         assertThat(heard)
@@ -176,7 +176,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void eventsAreHeardInTheirPhases() {
+    void eventListenersRunInTheirPhases() {
         try (AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext()) {
             context.register(Listening.class);
             context.registerBean(Listeners.class, () -> new Listeners(heard));
@@ -229,7 +229,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void aTransactionAwareCacheTakesUpWhatIsCommittedAndNothingElse() {
+    void transactionAwareCacheStoresOnlyCommittedValues() {
         ConcurrentMapCacheManager target = new ConcurrentMapCacheManager("notes");
         TransactionAwareCacheManagerProxy caches = new TransactionAwareCacheManagerProxy(target);
         inTransaction(() -> Objects.requireNonNull(caches.getCache("notes")).put("a", "prepared only"));
@@ -245,7 +245,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void aReadOnlyBranchWhichIsCommittedAtOnceIsHeardOfAtOnce() {
+    void callbacksOfAReadOnlyBranchRunImmediately() {
         local.next = null;
 
         inTransaction(() -> register(new Sends()));
@@ -254,7 +254,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void aLocalTransactionThatRollsBackIsHeardOfAtOnce() {
+    void callbacksOfALocalRollbackRunImmediately() {
         new TransactionTemplate(local).executeWithoutResult(status -> {
             register(new Notes());
             status.setRollbackOnly();
@@ -263,9 +263,9 @@ class DeferredCallbacksTest {
         assertThat(heard).containsExactly("after completion " + TransactionSynchronization.STATUS_ROLLED_BACK);
     }
 
-    /** The transaction of one database, inside that of another, prepares first. */
+    /** A transaction of one database that runs inside that of another prepares first. */
     @Test
-    void whatWaitsIsStillToldWhatComesBeforeTheEndOfTheTransactionAroundIt() {
+    void deferredCallbackStillGetsTheOuterBeforeCommit() {
         local.next = null;
         inTransaction(() -> {
             register(new Sends());
@@ -287,7 +287,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void whatWaitsInATransactionThatIsRolledBackAroundItWaitsNoMore() {
+    void outerRollbackCompletesADeferredCallback() {
         new TransactionTemplate(local).executeWithoutResult(status -> {
             register(new Notes());
             callbacks.defer(KEY);
@@ -300,7 +300,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void anErrorInOneCallbackKeepsNoOtherFromRunning() {
+    void errorInOneCallbackDoesNotStopTheOthers() {
         inTransaction(() -> {
             register(new TransactionSynchronization() {
                 @Override
@@ -317,7 +317,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void aSlowCallbackDelaysNobodyAndWhatFindsNoRoomIsDropped() throws InterruptedException {
+    void slowCallbackDelaysNoCallerAndOverflowIsDropped() throws InterruptedException {
         CountDownLatch slow = new CountDownLatch(1);
         CountDownLatch begun = new CountDownLatch(1);
         inTransaction(() -> register(new TransactionSynchronization() {
@@ -345,7 +345,7 @@ class DeferredCallbacksTest {
     }
 
     @Test
-    void whatHasWaitedTooLongForAnOutcomeIsDropped() {
+    void callbackIsDroppedAfterWaitingTooLongForAnOutcome() {
         inTransaction(() -> register(new Sends()));
         now.addAndGet(Duration.ofHours(1).toNanos());
 

@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What is forgotten, and when. */
+/** Tests which entries are evicted, and when. */
 class ExpiringCacheTest {
 
     private long now = Long.MAX_VALUE - 5;
     private final ExpiringCache<String, Integer> some = new ExpiringCache<>(2, Duration.ofNanos(10), () -> now);
 
     @Test
-    void whatWasPutIsThereUntilItIsOld() {
+    void entryIsKeptUntilItExpires() {
         some.put("a", 1);
         now += 9;
         assertThat(some.get("a")).contains(1);
@@ -24,7 +24,7 @@ class ExpiringCacheTest {
     }
 
     @Test
-    void whatIsTakenOutIsGone() {
+    void removedEntryIsGone() {
         some.put("a", 1);
 
         assertThat(some.remove("a")).contains(1);
@@ -32,7 +32,7 @@ class ExpiringCacheTest {
     }
 
     @Test
-    void theOldestGivesWayWhenThereIsNoRoom() {
+    void oldestEntryIsEvictedWhenFull() {
         some.put("a", 1);
         some.put("b", 2);
         some.put("a", 3);
@@ -46,7 +46,7 @@ class ExpiringCacheTest {
     }
 
     @Test
-    void whatIsOldTakesNoRoomOnceSomethingElseComes() {
+    void expiredEntriesAreEvictedOnInsert() {
         some.put("a", 1);
         now += 10;
         some.put("b", 2);
@@ -56,7 +56,7 @@ class ExpiringCacheTest {
     }
 
     @Test
-    void whatIsNewIsSoOnceInItsTime() {
+    void putIfNewSucceedsOncePerLifetime() {
         assertThat(some.putIfNew("a", 1)).isTrue();
         assertThat(some.putIfNew("a", 2)).isFalse();
         assertThat(some.get("a")).contains(1);

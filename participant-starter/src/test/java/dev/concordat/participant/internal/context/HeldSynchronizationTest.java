@@ -67,7 +67,7 @@ class HeldSynchronizationTest {
             () -> waits);
 
     @Test
-    void whatComesBeforeTheEndIsPassedOnAndInItsOrder() {
+    void delegatesCallbacksBeforeCompletionAndKeepsTheOrder() {
         assertThat(held.getOrder()).isEqualTo(77);
         held.suspend();
         held.resume();
@@ -89,7 +89,7 @@ class HeldSynchronizationTest {
     }
 
     @Test
-    void whatFollowsACommitWaitsForTheOutcome() {
+    void callbacksAfterACommitWaitForTheOutcome() {
         held.afterCommit();
         held.afterCompletion(TransactionSynchronization.STATUS_COMMITTED);
         held.afterCompletion(TransactionSynchronization.STATUS_UNKNOWN);
@@ -98,7 +98,7 @@ class HeldSynchronizationTest {
     }
 
     @Test
-    void aRollbackOfTheLocalTransactionIsItsEndUnlessTheOutcomeCameFirst() {
+    void localRollbackCompletesItUnlessTheOutcomeCameFirst() {
         held.afterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);
         waits = false;
         held.afterCompletion(TransactionSynchronization.STATUS_ROLLED_BACK);

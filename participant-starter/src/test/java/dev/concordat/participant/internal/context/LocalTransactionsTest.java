@@ -25,7 +25,7 @@ class LocalTransactionsTest {
     private final LocalTransactions another = new LocalTransactions(() -> true, true);
     private final BranchScope scope = scope();
 
-    /** A local transaction as Spring's manager describes it. */
+    /** A local transaction as Spring's transaction manager describes it. */
     private static final class Local implements TransactionExecution {
         private boolean isNew = true;
         private boolean nested;
@@ -89,7 +89,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void theOneThatBeganIsTheInnermostUntilItEnds() {
+    void latestTransactionIsInnermostUntilItEnds() {
         assertThat(LocalTransactions.innermost()).isEmpty();
         Local local = begin(manager);
 
@@ -102,7 +102,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneThatSetsAnotherAsideIsIndependentAndThatOneIsBackAfterwards() {
+    void suspendingTransactionIsIndependentAndTheOuterResumes() {
         Local outer = begin(manager);
         LocalTransactions.Begun first = innermost();
         Local inner = begin(manager);
@@ -115,7 +115,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneOfAnotherManagerSetsNothingAside() {
+    void transactionOfAnotherManagerSuspendsNothing() {
         Local outer = begin(manager);
         Local inner = begin(another);
 
@@ -125,7 +125,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneThatIsAskedForAsNewIsIndependentOfTheScopeInWhichItIsAskedFor() {
+    void requiresNewIsIndependentOfTheCurrentScope() {
         try (BranchScope.Binding bound = scope.bind();
                 RequiresNew.Asked asked = RequiresNew.isAsked()) {
             Local local = begin(manager);
@@ -141,7 +141,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneThatIsAskedForAsNewBeforeTheScopeBeginsBelongsToIt() {
+    void requiresNewDeclaredBeforeTheScopeBeginsBelongsToIt() {
         try (RequiresNew.Asked asked = RequiresNew.isAsked();
                 BranchScope.Binding bound = scope.bind()) {
             Local local = begin(manager);
@@ -151,7 +151,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void inACallOneThatIsAskedForAsNewIsIndependentOnlyOfALocalTransactionAroundIt() {
+    void requiresNewInACallIsIndependentOnlyIfNested() {
         try (BranchScope.Binding bound = scopeOfCall().bind();
                 RequiresNew.Asked asked = RequiresNew.isAsked()) {
             Local entry = begin(manager);
@@ -164,7 +164,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void aNewOneOfACallbackAfterARollbackIsIndependentOfWhatWasRolledBack() {
+    void requiresNewInAnAfterRollbackCallbackIsIndependent() {
         for (BranchScope each : List.of(scope, scopeOfCall())) {
             try (BranchScope.Binding bound = each.bind()) {
                 Local rollingBack = begin(manager);
@@ -180,7 +180,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void aNewOneOfACallbackAfterTheCommitBelongsToWhatWasCommitted() {
+    void requiresNewInAnAfterCommitCallbackIsNotIndependent() {
         try (BranchScope.Binding bound = scope.bind()) {
             Local committing = begin(manager);
             manager.beforeCommit(committing);
@@ -194,7 +194,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneOfAnotherScopeSetsNothingAside() {
+    void transactionOfAnotherScopeSuspendsNothing() {
         Local outer = begin(manager);
         Local inner;
         try (BranchScope.Binding bound = scope.bind()) {
@@ -220,7 +220,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void workIsMissingThatIsRolledBackBeforeItsFirstStatement() {
+    void rollbackBeforeTheFirstStatementForcesAnAbort() {
         assertThat(doomed(manager, LocalTransactionsTest::rollBack)).contains("rolled-back");
         assertThat(doomed(manager, (itself, local) -> itself.afterCommit(local, new IllegalStateException("invalid"))))
                 .contains("rolled-back");
@@ -228,7 +228,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void whereStatementsAreSentAtOnceNothingIsMissingWithoutOneUnlessACallStands() {
+    void emptyJdbcRollbackAbortsOnlyAfterAPreparedCall() {
         LocalTransactions plain = new LocalTransactions(() -> true, false);
 
         assertThat(doomed(plain, LocalTransactionsTest::rollBack)).isEmpty();
@@ -252,7 +252,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void nothingIsMissingOfWhatIsNoPartOfIt() {
+    void rollbackOutsideTheGlobalTransactionDoesNotAbort() {
         assertThat(doomed(new LocalTransactions(() -> false, true), LocalTransactionsTest::rollBack))
                 .isEmpty();
         assertThat(doomed(manager, (itself, outer) -> {
@@ -264,7 +264,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void whatBeginsWhileAnotherOneIsEndingSetsNothingAside() {
+    void transactionBegunWhileAnotherEndsSuspendsNothing() {
         Local committing = begin(manager);
         manager.beforeCommit(committing);
         Local afterCommit = begin(manager);
@@ -281,7 +281,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneThatEndsIsNotTheOthersEnd() {
+    void endingTheInnerTransactionKeepsTheOuterSuspended() {
         Local outer = begin(manager);
         Local inner = begin(manager);
         manager.beforeCommit(inner);
@@ -296,7 +296,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void aSavepointAndWhatJoinsAreNoTransactionsOfTheirOwn() {
+    void savepointsAndJoinedWorkAreNotSeparateTransactions() {
         Local savepoint = new Local();
         savepoint.nested = true;
         manager.beforeBegin(savepoint);
@@ -308,7 +308,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneThatCouldNotBeginIsForgotten() {
+    void transactionThatFailedToBeginIsForgotten() {
         Local local = new Local();
         manager.beforeBegin(local);
         assertThat(LocalTransactions.innermost()).isPresent();
@@ -319,7 +319,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void oneThatEndedWithoutTellingIsForgotten() {
+    void transactionThatEndedWithoutNotificationIsForgotten() {
         Local outer = begin(manager);
         LocalTransactions.Begun first = innermost();
         Local silent = begin(manager);
@@ -330,7 +330,7 @@ class LocalTransactionsTest {
     }
 
     @Test
-    void anotherThreadHasItsOwn() throws InterruptedException {
+    void eachThreadHasItsOwnTransactions() throws InterruptedException {
         Local local = begin(manager);
         AtomicReference<Boolean> seen = new AtomicReference<>();
         Thread other = new Thread(() -> seen.set(LocalTransactions.innermost().isPresent()));

@@ -31,7 +31,7 @@ class OpenTasksTest {
     }
 
     @Test
-    void atTheVeryEndOfTheTimeNothingIsWaitedForAnyMore() {
+    void waitEndsExactlyAtTheTimeout() {
         ContextSnapshot.capture();
         now.addAndGet(100);
 
@@ -41,7 +41,7 @@ class OpenTasksTest {
     }
 
     @Test
-    void whatIsHandedOverAfterTheWaitingIsNotCountedAndCannotBegin() {
+    void taskSubmittedAfterTheWaitIsNotCountedAndCannotStart() {
         scope.awaitTasks();
         ContextSnapshot late = ContextSnapshot.capture().orElseThrow();
 
@@ -50,7 +50,7 @@ class OpenTasksTest {
     }
 
     @Test
-    void whatHasEndedMayBeBegunAgainAsWorkOfItsOwn() {
+    void snapshotStartsOnlyOnce() {
         ContextSnapshot once = ContextSnapshot.capture().orElseThrow();
 
         assertThat(once.start()).isTrue();
@@ -70,7 +70,7 @@ class OpenTasksTest {
     }
 
     @Test
-    void anotherThreadMayAskWhenNobodyWaitsAnyMore() throws Exception {
+    void anotherThreadCanQueryTheScopeAfterTheWait() throws Exception {
         scope.awaitTasks();
 
         assertThat(CompletableFuture.supplyAsync(scope::hasHandedOver).get(20, TimeUnit.SECONDS))

@@ -12,7 +12,7 @@ import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.ResourceHolderSynchronization;
 import org.springframework.transaction.support.TransactionSynchronization;
 
-/** Which callbacks wait for the outcome, by what their classes do. */
+/** Tests which callbacks wait for the outcome, based on the code of their classes. */
 class OutcomeRuleTest {
 
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
@@ -59,7 +59,7 @@ class OutcomeRuleTest {
         }
     }
 
-    /** Loads something else from the place where the status would be. */
+    /** Loads another value from the local variable slot that would hold the status. */
     static class LooksAtSomethingElse implements TransactionSynchronization {
         int seen;
 
@@ -103,13 +103,13 @@ class OutcomeRuleTest {
     }
 
     @Test
-    void whatIsToBeDoneAfterTheCommitWaits() {
+    void afterCommitCallbackWaits() {
         assertThat(OutcomeRule.decide(Sends.class)).isTrue();
         assertThat(OutcomeRule.decide(SendsByInheritance.class)).isTrue();
     }
 
     @Test
-    void whatLooksAtTheStatusWaitsAndWhatOnlyCleansUpDoesNot() {
+    void callbackWaitsIfItReadsTheStatusButNotIfItOnlyCleansUp() {
         assertThat(OutcomeRule.decide(LooksAtTheStatus.class)).isTrue();
         assertThat(OutcomeRule.decide(LooksByInheritance.class)).isTrue();
         assertThat(OutcomeRule.decide(CleansUp.class)).isFalse();
@@ -118,13 +118,13 @@ class OutcomeRuleTest {
     }
 
     @Test
-    void whatIsSuspendedOrResumedBelongsToItsThread() {
+    void callbackWithSuspendOrResumeStaysOnItsThread() {
         assertThat(OutcomeRule.decide(IsSuspended.class)).isFalse();
         assertThat(OutcomeRule.decide(IsResumed.class)).isFalse();
     }
 
     @Test
-    void aResourceEndsWithItsLocalTransactionAndOneThatSendsThenIsWarnedOf() {
+    void resourceCallbackDoesNotWaitAndIsWarnedAboutIfItSends() {
         assertThat(OutcomeRule.decide(Resource.class)).isFalse();
         assertThat(log.list).isEmpty();
 
@@ -137,7 +137,7 @@ class OutcomeRuleTest {
     }
 
     @Test
-    void theRuleIsAskedForTheClassOfACallback() {
+    void ruleIsAppliedToTheCallbacksClass() {
         assertThat(OutcomeRule.waits(new Sends())).isTrue();
         assertThat(OutcomeRule.waits(new CleansUp())).isFalse();
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import org.springframework.transaction.TransactionExecution;
 
-/** What an executor that carries scopes does on the thread of whoever submits, and to the executor below. */
+/** Tests how a propagating executor affects the submitting thread and the delegate executor. */
 class PropagatingExecutorTest {
 
     private final BranchScope scope = new BranchScope(
@@ -35,7 +35,7 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void aThreadThatTheExecutorStartsIsNoStrayAndTheSubmitterHasItsScopeBack() {
+    void executorThreadIsNotStrayAndTheSubmitterKeepsItsScope() {
         PropagatingExecutor.execute(task -> seen.add(BranchScope.current()), () -> seen.add(Optional.of(scope)));
 
         assertThat(seen).containsExactly(Optional.empty());
@@ -43,7 +43,7 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void workForLaterIsOutsideAndRefusedToWriteAsLongAsTheScopeIsOpen() {
+    void scheduledWorkRunsOutsideAndCannotWriteWhileTheScopeIsOpen() {
         List<Optional<BranchScope>> strayed = new ArrayList<>();
         Runnable later = PropagatingExecutor.later(() -> {
             seen.add(BranchScope.current());
@@ -63,7 +63,7 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void workForLaterThatFailsLeavesItsThreadAsItWas() {
+    void failingScheduledWorkRestoresItsThread() {
         Runnable later = PropagatingExecutor.later(() -> {
             throw new IllegalStateException("failed");
         });
@@ -73,7 +73,7 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void outsideOfAScopeATaskIsItself() {
+    void taskIsNotWrappedOutsideAScope() {
         BranchScope.Binding outside = BranchScope.bindNone();
         Runnable work = () -> {};
 
@@ -83,7 +83,7 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void theStateOfTheExecutorBelowIsShown() throws Exception {
+    void exposesTheStateOfTheDelegate() throws Exception {
         ExecutorService target = Mockito.mock();
         ExecutorService executor = GlobalTransactionContext.wrap(target);
         assertThat(executor.isShutdown()).isFalse();
@@ -102,7 +102,7 @@ class PropagatingExecutorTest {
     }
 
     @Test
-    void workThatWasHandedOverInsideOfALocalTransactionComesFromItByWhateverWays() {
+    void originatingLocalTransactionIsTrackedAcrossNestedTasks() {
         LocalTransactions manager = new LocalTransactions(() -> true, true);
         TransactionExecution local = local();
         TransactionExecution other = local();

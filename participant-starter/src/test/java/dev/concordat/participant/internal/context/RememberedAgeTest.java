@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What has grown old while nobody looked. */
+/** Tests entries that expire while the cache is not accessed. */
 class RememberedAgeTest {
 
     private long now;
     private final ExpiringCache<String, Integer> some = new ExpiringCache<>(3, Duration.ofNanos(10), () -> now);
 
     @Test
-    void whatHasGrownOldIsCountedAsForgotten() {
+    void expiredEntryIsCountedAsForgotten() {
         some.put("a", 1);
         now += 10;
 
@@ -20,7 +20,7 @@ class RememberedAgeTest {
     }
 
     @Test
-    void whatHasGrownOldIsNotFoundByACondition() {
+    void expiredEntryIsNotFoundByAPredicate() {
         some.put("a", 1);
         assertThat(some.any("a"::equals)).isTrue();
         assertThat(some.any("b"::equals)).isFalse();

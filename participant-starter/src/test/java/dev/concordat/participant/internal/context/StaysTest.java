@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Where a scope is present beyond its local transactions, and how that ends. */
+/** Tests how a scope's held enlistments, which outlast its local transactions, vote and end. */
 class StaysTest {
 
     private final List<String> ends = new ArrayList<>();
@@ -37,7 +37,7 @@ class StaysTest {
     }
 
     @Test
-    void allVoteTheLastOneFirstAndOnce() {
+    void heldEnlistmentsVoteOnceInReverseOrder() {
         stays("1");
         stays("2");
 
@@ -50,7 +50,7 @@ class StaysTest {
     }
 
     @Test
-    void allEndTheLastOneFirstAndOnce() {
+    void heldEnlistmentsEndOnceInReverseOrder() {
         stays("1");
         stays("2");
 
@@ -61,7 +61,7 @@ class StaysTest {
     }
 
     @Test
-    void whetherWorkWasEverHandedOverIsRemembered() {
+    void scopeRemembersThatItsContextWasPropagated() {
         assertThat(scope.hasHandedOver()).isFalse();
         BranchScope.Binding binding = scope.bind();
         ContextSnapshot.capture().orElseThrow().drop();

@@ -34,7 +34,7 @@ class StrayThreadTest {
     }
 
     @Test
-    void aThreadStartedInsideAScopeWithoutItStraysFromIt() throws Exception {
+    void threadStartedInAScopeWithoutTheContextIsStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
             assertThat(onNewThread(BranchScope::strayedFrom)).containsSame(scope);
             assertThat(onNewThread(() -> onNewThread(BranchScope::strayedFrom))).containsSame(scope);
@@ -59,7 +59,7 @@ class StrayThreadTest {
     }
 
     @Test
-    void aThreadThatIsBoundDoesNotStray() throws Exception {
+    void boundThreadIsNotStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
             Optional<BranchScope> strayed = onNewThread(() -> {
                 try (BranchScope.Binding carried = scope.bind()) {
@@ -72,7 +72,7 @@ class StrayThreadTest {
     }
 
     @Test
-    void aThreadStartedWhereTheScopeIsSetAsideDoesNotStray() throws Exception {
+    void threadStartedWhileTheScopeIsSuspendedIsNotStray() throws Exception {
         try (BranchScope.Binding bound = scope.bind();
                 BranchScope.Binding aside = BranchScope.bindNone()) {
             assertThat(onNewThread(BranchScope::strayedFrom)).isEmpty();
@@ -80,7 +80,7 @@ class StrayThreadTest {
     }
 
     @Test
-    void aPooledThreadStraysOnlyAsLongAsTheScopeInWhichItWasStartedIsOpen() throws Exception {
+    void pooledThreadIsStrayOnlyWhileItsOriginalScopeIsOpen() throws Exception {
         try (BranchScope.Binding bound = scope.bind()) {
             assertThat(pool.submit(BranchScope::strayedFrom).get()).containsSame(scope);
         }
@@ -92,7 +92,7 @@ class StrayThreadTest {
     }
 
     @Test
-    void aThreadOutsideOfEverythingIsNotRefused() {
+    void unrelatedThreadIsNotRefused() {
         assertThatCode(() -> onNewThread(() -> {
                     BranchScope.refuseOnStrayThread();
                     return "";

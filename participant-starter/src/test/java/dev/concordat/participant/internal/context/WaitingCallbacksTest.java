@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Several callbacks of one local transaction that is prepared, and those that nobody can run. */
+/** Tests several callbacks of one prepared local transaction, and callbacks for which no thread is available. */
 class WaitingCallbacksTest {
 
     private static final BranchKey KEY = key("1");
@@ -86,7 +86,7 @@ class WaitingCallbacksTest {
     }
 
     @Test
-    void oneThatIsOverAlreadyDoesNotHoldUpTheOthers() throws Exception {
+    void completedCallbackDoesNotBlockTheOthers() throws Exception {
         TransactionSynchronizationManager.registerSynchronization(new Sends("first"));
         TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
         callbacks.defer(KEY);
@@ -100,7 +100,7 @@ class WaitingCallbacksTest {
     }
 
     @Test
-    void whatTheOutcomeHasReachedIsNotToldOfALocalRollbackAsWell() throws Exception {
+    void callbackThatGotTheOutcomeGetsNoLocalRollback() throws Exception {
         TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
         callbacks.defer(KEY);
         callbacks.fire(KEY, false);
@@ -112,7 +112,7 @@ class WaitingCallbacksTest {
     }
 
     @Test
-    void whatIsHeldAlreadyIsNotHeldASecondTime() {
+    void deferredCallbackIsNotDeferredTwice() {
         TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
         callbacks.defer(KEY);
         List<TransactionSynchronization> held = TransactionSynchronizationManager.getSynchronizations();
@@ -123,7 +123,7 @@ class WaitingCallbacksTest {
     }
 
     @Test
-    void onlyWhatIsDroppedIsWarnedOf() {
+    void warnsOnlyAboutDroppedCallbacks() {
         TransactionSynchronizationManager.registerSynchronization(new Sends("last"));
         callbacks.defer(KEY);
         assertThat(log.list).isEmpty();
@@ -141,7 +141,7 @@ class WaitingCallbacksTest {
     }
 
     @Test
-    void whatHasNoThreadIsDroppedWithAWarningAndWhatHasOneWithout() throws Exception {
+    void callbackWithoutAThreadIsDroppedWithAWarning() throws Exception {
         CountDownLatch running = new CountDownLatch(1);
         CountDownLatch gate = new CountDownLatch(1);
         callbacks.fire(KEY, true);

@@ -1,4 +1,4 @@
-/** Tests of what a thread is bound to, and of work that it hands over. */
+/** Tests of a thread's transaction context and of its propagation to other threads. */
 @NullMarked
 package dev.concordat.participant.internal.context;
 

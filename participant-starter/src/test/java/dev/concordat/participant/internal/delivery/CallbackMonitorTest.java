@@ -30,7 +30,7 @@ class CallbackMonitorTest {
     }
 
     @Test
-    void aStrangersRequestIsNoProblemWhileNothingIsOutstanding() {
+    void unauthorizedRequestIsNoProblemWhileNothingIsOutstanding() {
         backlog = false;
         monitor.received(401);
 

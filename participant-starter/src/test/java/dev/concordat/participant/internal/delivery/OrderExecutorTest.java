@@ -55,7 +55,7 @@ class OrderExecutorTest {
     }
 
     @Test
-    void aRepeatedOrderChecksTheDatabaseAfterSharingTheInitiatorsCommitOnce() {
+    void repeatedOrderChecksTheDatabaseAfterSharingACommitOnce() {
         databaseReturns(new BranchAnswer(CommitResult.HAZARD, "gone"));
         executor.expect(List.of(KEY));
         assertThat(executor.commitOwn(List.of(KEY), BOUND)).isFalse();
@@ -81,7 +81,7 @@ class OrderExecutorTest {
     }
 
     @Test
-    void aPrepareForAnotherProcessEndsWhatIsHeldUnderThatName() {
+    void prepareForAnotherProcessEndsTheBranchHeldUnderThatName() {
         databaseReturns(new BranchAnswer(Vote.REFUSED, null));
 
         assertThat(executor.execute(order("prepare", "concordat", "i-0")))

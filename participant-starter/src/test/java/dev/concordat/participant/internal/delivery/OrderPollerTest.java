@@ -114,7 +114,7 @@ class OrderPollerTest {
     }
 
     @Test
-    void aSlowOrderHoldsUpNoOther() {
+    void slowOrderBlocksNoOther() {
         poller.start();
         responses.add(order("slow"));
         responses.add(order("quick"));

@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Aborts that no coordinator confirmed are resent. */
+/** Tests that aborts that no coordinator confirmed are resent. */
 class AbortRetriesTest {
 
     private static final Duration LONG = Duration.ofSeconds(20);

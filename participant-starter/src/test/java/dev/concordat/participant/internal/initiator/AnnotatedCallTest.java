@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 
-/** An annotated method with what it returns, over a template that notes how the work ended. */
+/** Tests annotated methods and their return values, with a template that records how the work ended. */
 class AnnotatedCallTest {
 
     private final Desk desk = new Desk();
@@ -66,7 +66,7 @@ class AnnotatedCallTest {
         }
     }
 
-    /** Runs the work in a scope, and notes how it ended. */
+    /** Runs the work in a scope, and records how it ended. */
     private static class Noting implements GlobalTransactionTemplate {
 
         final List<String> ends = new ArrayList<>();
@@ -126,7 +126,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void theResultOfAMethodComesThrough() throws Throwable {
+    void returnsTheMethodsResult() throws Throwable {
         assertThat(call("book", "done")).isEqualTo("done");
         assertThat(call("book", null)).isNull();
         assertThat(template.ends).containsExactly("returned", "returned");
@@ -164,7 +164,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void aFutureThatIsNoStageIsWaitedForAsWell() throws Throwable {
+    void plainFutureIsAlsoAwaited() throws Throwable {
         FutureTask<String> failed = new FutureTask<>(() -> {
             throw new IllegalArgumentException("no room");
         });
@@ -175,7 +175,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void aFutureThatFailedWithoutACauseIsAFailureAllTheSame() throws Throwable {
+    void futureThatFailedWithoutACauseIsStillAFailure() throws Throwable {
         Future<String> failed = Mockito.mock();
         Mockito.when(failed.get(Mockito.anyLong(), Mockito.any())).thenThrow(new ExecutionException(null));
 
@@ -193,7 +193,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void aFutureThatIsNotDoneInTimeDoomsTheTransaction() throws Throwable {
+    void futureThatTimesOutForcesAnAbort() throws Throwable {
         template.time = Duration.ofMillis(1);
 
         call("book", new CompletableFuture<>());
@@ -202,7 +202,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void anInterruptWhileAFutureIsWaitedForDoomsTheTransactionAndStaysSet() throws Throwable {
+    void interruptWhileAwaitingAFutureForcesAnAbortAndStaysSet() throws Throwable {
         Thread.currentThread().interrupt();
 
         call("book", new CompletableFuture<>());
@@ -212,7 +212,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void anotherFailureThanThatOfTheFutureComesThrough() {
+    void failureUnrelatedToTheFutureIsPropagated() {
         GlobalTransactionTemplate refusing = new GlobalTransactionTemplate() {
             @Override
             public <T extends @Nullable Object, E extends Throwable> T execute(
@@ -230,7 +230,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void workThatWouldBeDoneAfterTheDecisionIsRefusedBeforeAnythingIsDone() {
+    void lazyReturnTypeIsRejectedBeforeTheMethodRuns() {
         assertThatThrownBy(() -> call("later", null))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("Desk.later is @GlobalTransactional and returns a Callable");
@@ -238,7 +238,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void workThatTurnsOutToBeDoneAfterTheDecisionFailsTheTransaction() {
+    void lazyReturnValueFailsTheTransaction() {
         Callable<String> later = () -> "";
 
         assertThatThrownBy(() -> call("book", later))
@@ -248,7 +248,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void workOutsideOfATransactionMayBeDoneWheneverItLikes() throws Throwable {
+    void lazyWorkIsAllowedOutsideATransaction() throws Throwable {
         template.bound = false;
         Callable<String> later = () -> "";
 
@@ -257,7 +257,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void workThatJoinsAPresentTransactionMayNot() {
+    void lazyWorkIsRejectedWhenJoiningATransaction() {
         BranchScope.Binding binding = new BranchScope(
                         TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
                         BranchRegistry.ofInitiator(new ParticipantName("travel"), false),
@@ -272,7 +272,7 @@ class AnnotatedCallTest {
     }
 
     @Test
-    void aMethodOfAClassIsLookedForWhereThereIsNoObject() throws Throwable {
+    void annotationIsFoundWithoutATargetObject() throws Throwable {
         MethodInvocation call = Mockito.mock();
         Mockito.when(call.getMethod()).thenReturn(method("book"));
         Mockito.when(call.proceed()).thenReturn("done");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What an initiator asks for, and what it may tell (S23). */
+/** Tests which decision an initiator requests, and which outcome it may report (S23). */
 class CompletionPlanTest {
 
     private static final List<BranchRequest> BRANCHES = List.of(
@@ -25,12 +25,12 @@ class CompletionPlanTest {
     class First {
 
         @Test
-        void whereNothingIsPreparedAllIsDone() {
+        void completesWithoutARequestIfNothingIsPrepared() {
             assertThat(CompletionPlan.of(new Conclusion.Nothing(List.of()))).isEqualTo(new Step.Completed());
         }
 
         @Test
-        void whereOnlyCallsThatFailedMayHavePreparedTheyAreToldAndAllIsDone() {
+        void abortsTheBranchesOfFailedCallsAndCompletes() {
             assertThat(CompletionPlan.of(new Conclusion.Nothing(BRANCHES)))
                     .isInstanceOfSatisfying(
                             Step.CleanUp.class,
@@ -38,19 +38,19 @@ class CompletionPlanTest {
         }
 
         @Test
-        void aListIsCommittedAsItIs() {
+        void branchListIsCommittedUnchanged() {
             assertThat(CompletionPlan.of(new Conclusion.Commit(BRANCHES))).isEqualTo(new Step.Commit(BRANCHES));
         }
 
         @Test
-        void whatMayBePreparedIsToldOfTheAbort() {
+        void abortIsSentForPossiblyPreparedBranches() {
             Conclusion.Abort abort = new Conclusion.Abort(CAUSE, BRANCHES, true);
 
             assertThat(CompletionPlan.of(abort)).isEqualTo(new Step.Abort(abort));
         }
 
         @Test
-        void whereNothingCanBePreparedNobodyIsTold() {
+        void noAbortIsSentIfNothingCanBePrepared() {
             assertThat(CompletionPlan.of(new Conclusion.Abort(CAUSE, List.of(), false)))
                     .isEqualTo(new Step.Aborted("requested", "the work failed"));
         }
@@ -60,12 +60,12 @@ class CompletionPlanTest {
     class AfterTheCommit {
 
         @Test
-        void aCommitIsTold() {
+        void reportsACommit() {
             assertThat(after(new CommitReply.Committed(false))).isEqualTo(new Step.Completed());
         }
 
         @Test
-        void anAbortIsToldWithTheReasonOfTheCoordinators() {
+        void reportsAnAbortWithTheCoordinatorsReason() {
             assertThat(after(new CommitReply.Aborted("vote-refused")))
                     .isEqualTo(new Step.Aborted("vote-refused", null));
         }
@@ -79,7 +79,7 @@ class CompletionPlanTest {
         }
 
         @Test
-        void anUnknownOutcomeIsToldAsThatAndNothingMoreIsAsked() {
+        void reportsAnUnknownOutcomeWithoutFurtherRequests() {
             assertThat(after(new CommitReply.Unknown("no answer"))).isEqualTo(new Step.Unknown("no answer"));
         }
 
@@ -100,12 +100,12 @@ class CompletionPlanTest {
 
         @ParameterizedTest
         @MethodSource("allButACommit")
-        void itIsAbortedWhateverIsSaidBecauseNobodyAsksForACommitAnyMore(CommitReply reply) {
+        void reportsAnAbortBecauseNoCommitCanFollow(CommitReply reply) {
             assertThat(after(reply)).isEqualTo(new Step.Aborted("requested", "the work failed"));
         }
 
         @Test
-        void aCommitThatStandsAllTheSameIsNotToldAsAnAbort() {
+        void existingCommitIsNotReportedAsAnAbort() {
             assertThat(after(new CommitReply.Committed(false))).isInstanceOf(Step.Unknown.class);
         }
 

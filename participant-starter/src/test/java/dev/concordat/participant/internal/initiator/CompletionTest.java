@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** What an end makes of work that is held open here, and of work on other threads. */
+/** Tests how completion handles locally held work and work on other threads. */
 class CompletionTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
@@ -105,7 +105,7 @@ class CompletionTest {
     }
 
     @Test
-    void whatIsHeldOpenHereVotesAndIsCommittedWithItsVote() {
+    void locallyHeldBranchVotesAndIsCommittedWithItsVote() {
         BranchScope scope = initiator.begin(OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
 
@@ -119,7 +119,7 @@ class CompletionTest {
     }
 
     @Test
-    void whatIsHeldOpenHereAndRefusesAbortsTheWhole() {
+    void refusalOfALocallyHeldBranchAbortsTheTransaction() {
         BranchScope scope = initiator.begin(OPTIONS);
         new Held(scope, Vote.REFUSED, "a constraint failed");
 
@@ -130,7 +130,7 @@ class CompletionTest {
     }
 
     @Test
-    void whatIsHeldOpenHereIsUndoneWithoutAVoteWhereNothingCanCommit() {
+    void locallyHeldBranchRollsBackWithoutAVoteIfRollbackOnly() {
         BranchScope scope = initiator.begin(OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
         scope.book().setRollbackOnly("requested", "no room");
@@ -142,7 +142,7 @@ class CompletionTest {
     }
 
     @Test
-    void whatIsHeldOpenHereIsUndoneWhenTheWorkFailed() {
+    void locallyHeldBranchRollsBackWhenTheWorkFails() {
         BranchScope scope = initiator.begin(OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
 
@@ -152,7 +152,7 @@ class CompletionTest {
     }
 
     @Test
-    void workThatIsOnItsWayToAnotherThreadWhenTheTimeIsUpCannotBeCommitted() {
+    void taskNotStartedByTheTimeoutPreventsTheCommit() {
         BranchScope scope = initiator.begin(OPTIONS.withTimeout(Duration.ofMillis(50)));
         BranchScope.Binding binding = scope.bind();
         ContextSnapshot.capture();
@@ -164,7 +164,7 @@ class CompletionTest {
     }
 
     @Test
-    void anAbortThatNobodyHeardIsLoggedAndOneThatWasHeardIsNot() {
+    void onlyAnUnconfirmedAbortIsLogged() {
         initiator.abandon(prepared(), new IllegalStateException("failed"));
         coordinator.behave(request -> new Answer(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
         initiator.abandon(prepared(), new IllegalStateException("failed"));

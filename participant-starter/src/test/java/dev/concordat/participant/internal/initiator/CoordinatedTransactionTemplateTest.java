@@ -39,7 +39,7 @@ import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** What becomes of a piece of work, by where it stands and how it ends; against a coordinator that is a script. */
+/** Tests the template for each propagation and each way that the work can end, against a scripted coordinator. */
 class CoordinatedTransactionTemplateTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
@@ -69,7 +69,7 @@ class CoordinatedTransactionTemplateTest {
         return GlobalTransactionOptions.DEFAULTS.withPropagation(propagation);
     }
 
-    /** As a local transaction does that is prepared. */
+    /** Has the effect of a local transaction that prepares. */
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
         scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
@@ -82,7 +82,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void workIsCommittedWhenItReturnsAndItsThreadIsFreeThen() {
+    void commitsWhenTheWorkReturnsAndUnbindsTheThread() {
         String result = template.execute(options(Propagation.REQUIRED), transaction -> {
             prepare();
             assertThat(coordinator.decisions()).isEmpty();
@@ -95,7 +95,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void workThatFailsIsAbortedAndItsThreadIsFreeThen() {
+    void abortsWhenTheWorkFailsAndUnbindsTheThread() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
                     prepare();
                     throw new IllegalStateException("failed");
@@ -107,7 +107,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void workThatFailsByWhatDoesNotAbortIsCommitted() {
+    void commitsOnANoRollbackException() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
                     prepare();
                     throw new IOException("checked");
@@ -118,7 +118,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void theThreadIsUnboundBeforeTheDecisionIsAskedFor() {
+    void threadIsUnboundBeforeTheDecisionIsRequested() {
         coordinator.behave(request -> new Answer(200, "{\"status\":\"aborting\",\"decision\":\"abort\"}"));
 
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
@@ -131,7 +131,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void aFailureThatARemarkExplainsCarriesIt() {
+    void failureCarriesTheScopesHint() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
                     BranchScope.current().orElseThrow().hint("its own rows are prepared");
                     throw new IllegalStateException("failed");
@@ -144,7 +144,7 @@ class CoordinatedTransactionTemplateTest {
     @EnumSource(
             value = Propagation.class,
             names = {"REQUIRED", "SUPPORTS", "MANDATORY"})
-    void whatJoinsIsPartOfThePresentOne(Propagation propagation) {
+    void joinedWorkIsPartOfTheCurrentTransaction(Propagation propagation) {
         template.execute(options(Propagation.REQUIRED), outer -> {
             template.execute(options(propagation), inner -> {
                 prepare();
@@ -158,7 +158,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void joinedWorkThatFailedDoomsTheWholeEvenIfTheFailureIsCaught() {
+    void failedJoinedWorkForcesAnAbortEvenIfCaught() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), outer -> {
                     prepare();
                     assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), inner -> {
@@ -173,7 +173,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void joinedWorkThatFailedByWhatDoesNotAbortDoomsNothing() {
+    void noRollbackExceptionInJoinedWorkDoesNotAbort() {
         template.execute(options(Propagation.REQUIRED), outer -> {
             assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), inner -> {
                         throw new IOException("checked");
@@ -184,7 +184,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void aNewOneIsAnotherThanThePresentOneAndBothAreDecidedOn() {
+    void requiresNewStartsASeparateTransactionAndBothAreDecided() {
         template.execute(options(Propagation.REQUIRED), outer -> {
             prepare();
             template.execute(options(Propagation.REQUIRES_NEW), inner -> {
@@ -202,7 +202,7 @@ class CoordinatedTransactionTemplateTest {
     @EnumSource(
             value = Propagation.class,
             names = {"REQUIRES_NEW", "NOT_SUPPORTED"})
-    void theLocalTransactionOfThePresentOneIsSetAsideAndResumed(Propagation propagation) {
+    void currentLocalTransactionIsSuspendedAndResumed(Propagation propagation) {
         Mockito.when(manager.getTransaction(ArgumentMatchers.any())).thenAnswer(call -> {
             TransactionSynchronizationManager.setActualTransactionActive(false);
             return null;
@@ -226,7 +226,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void withoutThePresentOneNothingJoinsItAndItComesBack() {
+    void notSupportedSuspendsAndResumesTheTransaction() {
         template.execute(options(Propagation.REQUIRED), outer -> {
             template.execute(options(Propagation.NOT_SUPPORTED), inner -> {
                 assertThat(inner).isNull();
@@ -240,7 +240,7 @@ class CoordinatedTransactionTemplateTest {
     @EnumSource(
             value = Propagation.class,
             names = {"SUPPORTS", "NOT_SUPPORTED", "NEVER"})
-    void whatNeedsNoneBeginsNone(Propagation propagation) {
+    void optionalPropagationBeginsNoTransaction(Propagation propagation) {
         String result = template.execute(options(propagation), transaction -> {
             assertThat(transaction).isNull();
             return BranchScope.current().isEmpty() ? "none" : "one";
@@ -251,7 +251,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void aNewOneNeedsNoOtherToBeThere() {
+    void requiresNewWorksWithoutACurrentTransaction() {
         template.execute(options(Propagation.REQUIRES_NEW), transaction -> {
             prepare();
             return "done";
@@ -261,7 +261,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void whatMustBeOrMustNotBeInsideIsRefusedWhereItIsNot() {
+    void mandatoryAndNeverAreEnforced() {
         assertThatThrownBy(() -> template.execute(options(Propagation.MANDATORY), transaction -> "done"))
                 .isInstanceOf(IllegalTransactionStateException.class);
         template.execute(options(Propagation.REQUIRED), outer -> assertThatThrownBy(
@@ -270,7 +270,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void aThreadThatWasStartedInsideOfOneWithoutItBeginsNoOtherByMistake() {
+    void strayThreadCannotBeginAnotherTransactionByMistake() {
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), outer -> {
                     FutureTask<String> inside =
                             new FutureTask<>(() -> template.execute(options(Propagation.REQUIRED), inner -> "done"));
@@ -281,7 +281,7 @@ class CoordinatedTransactionTemplateTest {
                 .hasMessageContaining("aborted (stray-thread)");
     }
 
-    /** As a web request does with the EntityManager that it shares among all of its transactions. */
+    /** Binds an EntityManager as a web request does, which shares it among all of its transactions. */
     private static EntityManager entityManagerOfTheRequest() {
         EntityManager entities = Mockito.mock();
         Mockito.when(entities.isOpen()).thenReturn(true);
@@ -290,7 +290,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void whatIsNotCommittedIsForgottenByTheEntityManagerOfTheRequest() {
+    void requestEntityManagerIsClearedWithoutACommit() {
         EntityManager entities = entityManagerOfTheRequest();
 
         assertThatThrownBy(() -> template.execute(options(Propagation.REQUIRED), transaction -> {
@@ -310,7 +310,7 @@ class CoordinatedTransactionTemplateTest {
     }
 
     @Test
-    void whatIsCommittedStaysInTheEntityManagerOfTheRequest() {
+    void requestEntityManagerIsKeptAfterACommit() {
         EntityManager entities = entityManagerOfTheRequest();
 
         template.execute(options(Propagation.REQUIRED), transaction -> {

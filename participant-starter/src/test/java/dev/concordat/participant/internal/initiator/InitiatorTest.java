@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** A global transaction from its begin to what its initiator is told, against a coordinator that is a script. */
+/**
+ * Tests a global transaction from its begin to the outcome that the initiator reports, against a scripted coordinator.
+ */
 class InitiatorTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(20);
@@ -76,7 +78,7 @@ class InitiatorTest {
     }
 
     @Test
-    void aBeginSendsNothingAndTakesTheTimeOfItsOptionsOrElseOfTheSettings() {
+    void beginSendsNothingAndTakesTheTimeoutFromOptionsOrSettings() {
         assertThat(initiator.begin(OPTIONS).timeLeft()).isBetween(Duration.ofSeconds(50), Duration.ofMinutes(1));
         assertThat(initiator.begin(OPTIONS.withTimeout(Duration.ofSeconds(9))).timeLeft())
                 .isBetween(Duration.ofSeconds(1), Duration.ofSeconds(9));
@@ -86,7 +88,7 @@ class InitiatorTest {
     }
 
     @Test
-    void whenParticipantsPrepareIsSaidByItsOptionsOrElseByTheSettings() {
+    void prepareModeComesFromOptionsOrSettings() {
         assertThat(initiator.begin(OPTIONS).prepare()).isEqualTo(PrepareMode.ON_REQUEST);
         assertThat(initiator(BUDGET, PrepareMode.ON_RETURN).begin(OPTIONS).prepare())
                 .isEqualTo(PrepareMode.ON_RETURN);
@@ -99,28 +101,28 @@ class InitiatorTest {
     }
 
     @Test
-    void itDoesNotBeginInsideOfALocalTransaction() {
+    void doesNotBeginInsideALocalTransaction() {
         TransactionSynchronizationManager.setActualTransactionActive(true);
 
         assertThatThrownBy(() -> initiator.begin(OPTIONS)).isInstanceOf(IllegalTransactionStateException.class);
     }
 
     @Test
-    void whereNothingWasDoneNobodyIsAsked() {
+    void emptyTransactionSendsNoRequest() {
         initiator.complete(initiator.begin(OPTIONS));
 
         assertThat(coordinator.requests()).isEmpty();
     }
 
     @Test
-    void whatIsPreparedIsCommittedByOneRequest() {
+    void preparedBranchesAreCommittedByOneRequest() {
         initiator.complete(prepared(initiator.begin(OPTIONS)));
 
         assertThat(asked()).containsExactly("commit");
     }
 
     @Test
-    void whatIsCarriedOutIsNotAskedAboutAgain() {
+    void completedCommitNeedsNoSecondRequest() {
         Initiator patient = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
 
         patient.complete(prepared(patient.begin(OPTIONS)));
@@ -128,9 +130,12 @@ class InitiatorTest {
         assertThat(asked()).containsExactly("commit");
     }
 
-    /** The decision is waited for as ever; only then a second request asks for more, and what comes of it changes nothing. */
+    /**
+     * The first request waits for the decision as usual. A second request then waits for completion, and its result
+     * changes nothing.
+     */
     @Test
-    void whoWantsToReadItNextWaitsForTheDatabasesAfterTheDecision() {
+    void awaitsCompletionAfterTheDecisionWhenConfigured() {
         Initiator patient = initiator(BUDGET, SHORT, PrepareMode.ON_RETURN);
         coordinator.behave(request -> request.body().contains("\"completion\"")
                 ? StubCoordinator.refusing(request)
@@ -145,7 +150,7 @@ class InitiatorTest {
     }
 
     @Test
-    void anAbortOfTheCoordinatorsIsTold() {
+    void reportsTheCoordinatorsAbort() {
         coordinator.behave(request ->
                 new Answer(200, "{\"status\":\"aborting\",\"decision\":\"abort\",\"reason\":\"vote-refused\"}"));
 
@@ -156,7 +161,7 @@ class InitiatorTest {
     }
 
     @Test
-    void anAnswerThatSaysNothingLeavesTheOutcomeUnknown() {
+    void inconclusiveResponseLeavesTheOutcomeUnknown() {
         coordinator.behave(request -> new Answer(200, "{}"));
 
         assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
@@ -174,9 +179,11 @@ class InitiatorTest {
         assertThat(asked()).contains("commit").endsWith("abort");
     }
 
-    /** There are 20 seconds for a decision, but the only coordinator has no time within those of the transaction. */
+    /**
+     * A decision may take 20 seconds, but the only coordinator is overloaded until after the transaction's deadline.
+     */
     @Test
-    void whoCannotBeHeardBeforeTheDeadlineIsToldAtOnce() {
+    void failsImmediatelyIfRetryAfterExceedsTheDeadline() {
         coordinator.behave(request -> request.path().endsWith("/commit")
                 ? StubCoordinator.overloaded(10)
                 : StubCoordinator.committing(request));
@@ -190,7 +197,7 @@ class InitiatorTest {
     }
 
     @Test
-    void itIsNotCommittedWhenItsTimeIsUp() {
+    void timedOutTransactionIsNotCommitted() {
         BranchScope scope = prepared(initiator.begin(OPTIONS.withTimeout(Duration.ofNanos(1))));
 
         assertThatThrownBy(() -> initiator.complete(scope))
@@ -200,7 +207,7 @@ class InitiatorTest {
     }
 
     @Test
-    void whatFailedCallsPreparedIsToldOfAnAbortAndAllIsDone() {
+    void abortsTheBranchesOfFailedCallsAndCompletes() {
         BranchScope scope = initiator.begin(OPTIONS);
         scope.book()
                 .failed(scope.book().openCall(), BranchesHeader.parse("\"1\";participant=\"ledger\";vote=prepared"));
@@ -214,7 +221,7 @@ class InitiatorTest {
     }
 
     @Test
-    void workThatFailedIsAbortedAndTheFailureIsAllThatIsSeen() {
+    void failedWorkIsAbortedAndOnlyItsFailureIsThrown() {
         IllegalStateException failure = new IllegalStateException("f\u00e4iled");
 
         initiator.abandon(prepared(initiator.begin(OPTIONS)), failure);
@@ -226,14 +233,14 @@ class InitiatorTest {
     }
 
     @Test
-    void workThatFailedBeforeAnythingWasPreparedTellsNobody() {
+    void failureBeforeAnyPrepareSendsNoRequest() {
         initiator.abandon(initiator.begin(OPTIONS), new IllegalStateException("failed"));
 
         assertThat(coordinator.requests()).isEmpty();
     }
 
     @Test
-    void aCommitThatStandsAlthoughTheWorkFailedIsAddedToTheFailure() {
+    void commitDespiteFailedWorkIsAddedToTheFailure() {
         coordinator.behave(request -> new Answer(200, "{\"status\":\"committed\",\"decision\":\"commit\"}"));
         IllegalStateException failure = new IllegalStateException("failed");
 
@@ -243,7 +250,7 @@ class InitiatorTest {
     }
 
     @Test
-    void theReasonOfAnAbortKeepsToTheBoundsOfTheContract() {
+    void abortReasonStaysWithinTheProtocolLimits() {
         BranchScope scope = prepared(initiator.begin(OPTIONS));
         scope.book().setRollbackOnly("why", "\u00e4\n" + "x".repeat(1_000));
 

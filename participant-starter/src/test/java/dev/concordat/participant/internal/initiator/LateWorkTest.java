@@ -46,7 +46,7 @@ class LateWorkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"mono", "flux", "publisher", "callable", "deferred", "emitter"})
-    void whatIsDoneAfterTheReturnIsRefusedByItsTypeOrOneAboveIt(String name) throws Exception {
+    void lazyResultIsRejectedByItsTypeOrASupertype(String name) throws Exception {
         Method method = method(name);
 
         assertThatThrownBy(() -> LateWork.refuse(method))
@@ -57,14 +57,14 @@ class LateWorkTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"future", "text", "nothing"})
-    void whatIsDoneWhenItReturnsOrIsWaitedForIsNot(String name) throws Exception {
+    void completedOrAwaitedResultIsAccepted(String name) throws Exception {
         Method method = method(name);
 
         assertThatCode(() -> LateWork.refuse(method)).doesNotThrowAnyException();
         assertThatCode(() -> LateWork.refuse(method, "text")).doesNotThrowAnyException();
     }
 
-    /** Makes interfaces as Kotlin compiles them, without Kotlin. */
+    /** Generates interfaces as the Kotlin compiler does, without depending on Kotlin. */
     private static final class Compiled extends ClassLoader {
 
         Class<?> make(String name, String... methods) {
@@ -99,7 +99,7 @@ class LateWorkTest {
     }
 
     @Test
-    void whatWasReturnedSaysItWhereTheSignatureDoesNot() throws Exception {
+    void returnValueIsCheckedIfTheSignatureIsInconclusive() throws Exception {
         Method method = method("nothing");
 
         assertThatThrownBy(() -> LateWork.refuse(method, Mono.just("later")))

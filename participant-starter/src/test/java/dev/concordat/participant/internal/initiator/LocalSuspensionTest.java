@@ -45,7 +45,7 @@ class LocalSuspensionTest {
     }
 
     @Test
-    void whatIsSuspendedIsResumedTheOtherWayRound() {
+    void resumesInReverseOrder() {
         new LocalSuspension(() -> List.of(first, second)).suspend().end(true);
 
         InOrder order = Mockito.inOrder(first, second);
@@ -54,7 +54,7 @@ class LocalSuspensionTest {
     }
 
     @Test
-    void afterAFailureItIsResumedAsAfterARollback() {
+    void resumesByRollbackAfterAFailure() {
         new LocalSuspension(() -> List.of(first, second)).suspend().end(false);
 
         InOrder order = Mockito.inOrder(first, second);
@@ -63,7 +63,7 @@ class LocalSuspensionTest {
     }
 
     @Test
-    void whereNothingIsOpenNobodyIsAsked() {
+    void usesNoManagerWithoutAnActiveTransaction() {
         TransactionSynchronizationManager.setActualTransactionActive(false);
         AtomicInteger asked = new AtomicInteger();
 
@@ -78,7 +78,7 @@ class LocalSuspensionTest {
     }
 
     @Test
-    void whatNobodyCanSuspendIsRefusedAndTheRestResumed() {
+    void rejectsAnUnsuspendableTransactionAndResumesTheRest() {
         assertThatThrownBy(() -> new LocalSuspension(() -> List.of(first)).suspend())
                 .isInstanceOf(IllegalTransactionStateException.class)
                 .hasMessageContaining("no PlatformTransactionManager bean manages it");
@@ -110,7 +110,7 @@ class LocalSuspensionTest {
     }
 
     @Test
-    void whereOneCannotSuspendThoseBeforeItResume() {
+    void failedSuspensionResumesTheEarlierManagers() {
         PlatformTransactionManager failing = Mockito.mock();
         Mockito.when(failing.getTransaction(ArgumentMatchers.any())).thenThrow(new IllegalStateException("cannot"));
 

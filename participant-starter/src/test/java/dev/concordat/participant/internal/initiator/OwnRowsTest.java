@@ -21,7 +21,7 @@ class OwnRowsTest {
             System::nanoTime);
 
     @Test
-    void aFailureThatWouldMisleadIsReplaced() {
+    void misleadingFailureIsReplaced() {
         scope.hint("it has prepared that row itself");
         OptimisticLockingFailureException misleading = new OptimisticLockingFailureException("another was faster");
 
@@ -32,7 +32,7 @@ class OwnRowsTest {
     }
 
     @Test
-    void anyOtherFailureHasTheRemarkBesides() {
+    void otherFailureGetsTheHintAsASuppressedException() {
         scope.hint("it has prepared that row itself");
         IllegalStateException failure = new IllegalStateException("not found");
 
@@ -42,7 +42,7 @@ class OwnRowsTest {
     }
 
     @Test
-    void withoutARemarkAndWhereItIsSaidAlreadyNothingIsAdded() {
+    void addsNothingWithoutAHintOrToARefusal() {
         OptimisticLockingFailureException failure = new OptimisticLockingFailureException("another was faster");
         OwnRows.explain(scope, failure);
         scope.hint("it has prepared that row itself");

@@ -43,11 +43,11 @@ import org.springframework.transaction.annotation.EnableTransactionManagement;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
 
-/** Where the annotation stands among others, whatever made the proxy. */
+/** Tests the position of the annotation's advice among other advice, however the proxy was created. */
 @ExtendWith(OutputCaptureExtension.class)
 class PlacementTest {
 
-    /** Notes what it is asked for. */
+    /** A template that records its calls. */
     static final class Template implements GlobalTransactionTemplate {
         final List<GlobalTransactionOptions> asked = new ArrayList<>();
 
@@ -149,7 +149,7 @@ class PlacementTest {
     }
 
     @Test
-    void itStandsDirectlyOutsideOfTheLocalTransactionAndInsideOfEverythingElse() {
+    void adviceIsDirectlyOutsideTransactionalAndInsideAllOthers() {
         assertThat(chain(Both.class, Everything.class))
                 .containsSubsequence("Global", "Transaction")
                 .containsSubsequence("Retry", "Global")
@@ -160,7 +160,7 @@ class PlacementTest {
     }
 
     @Test
-    void withoutALocalTransactionItStandsWhereThatWould() {
+    void adviceTakesTransactionalsPositionWhenThatIsAbsent() {
         assertThat(chain(OnlyGlobal.class, Everything.class))
                 .containsSubsequence("Retry", "Global")
                 .containsSubsequence("Async", "Global")
@@ -169,22 +169,22 @@ class PlacementTest {
     }
 
     @Test
-    void itFollowsTheOrderThatIsSetForLocalTransactions() {
+    void adviceFollowsTheConfiguredTransactionOrder() {
         assertThat(chain(Both.class, TransactionsOutsideOfCaches.class))
                 .containsSubsequence("Retry", "Global", "Transaction", "Cache");
         assertThat(chain(OnlyGlobal.class, TransactionsOutsideOfCaches.class))
                 .containsSubsequence("Retry", "Global", "Cache");
     }
 
-    /** The two are then in a proxy around that of @Async, as @Transactional alone is. */
+    /** Both advices are then in a proxy around that of {@code @Async}, as {@code @Transactional} alone would be. */
     @Test
-    void whereAsyncIsOrderedInsideItStaysWithTheLocalTransaction() {
+    void adviceStaysWithTransactionalWhenAsyncIsOrderedInside() {
         assertThat(chain(Both.class, AsyncFirst.class)).containsExactly("Global", "Transaction");
         assertThat(chain(OnlyGlobal.class, AsyncFirst.class)).containsExactly("Global");
     }
 
     @Test
-    void whereNothingMakesProxiesItMakesItsOwn() {
+    void createsAProxyWithoutAnAutoProxyCreator() {
         assertThat(chain(OnlyGlobal.class)).containsExactly("Global");
     }
 
@@ -204,7 +204,7 @@ class PlacementTest {
     }
 
     @Test
-    void aBeanInACircleOfReferencesIsOneAndTheSameEverywhere() {
+    void circularReferencesSeeTheSameProxy() {
         try (AnnotationConfigApplicationContext context = start(Circular.class, Other.class)) {
             assertThat(AopUtils.isAopProxy(context.getBean(Circular.class))).isTrue();
             assertThat(context.getBean(Other.class).circular).isSameAs(context.getBean(Circular.class));
@@ -215,7 +215,7 @@ class PlacementTest {
         }
     }
 
-    /** Makes proxies that cannot be changed. */
+    /** Creates proxies that cannot be changed. */
     abstract static class Sealing implements BeanPostProcessor, Ordered {
         abstract void seal(ProxyFactory factory);
 
@@ -251,12 +251,12 @@ class PlacementTest {
     }
 
     @Test
-    void aProxyThatCannotBeChangedOrLookedIntoStopsTheStart() {
+    void frozenOrOpaqueProxyFailsStartup() {
         assertThatThrownBy(() -> start(OnlyGlobal.class, Freezing.class)).hasStackTraceContaining("frozen proxy");
         assertThatThrownBy(() -> start(OnlyGlobal.class, Hiding.class)).hasStackTraceContaining("opaque proxy");
     }
 
-    /** An annotation of a team's own. */
+    /** An application's custom annotation. */
     @Target(ElementType.METHOD)
     @Retention(RetentionPolicy.RUNTIME)
     @GlobalTransactional(timeout = "7s")
@@ -289,7 +289,7 @@ class PlacementTest {
     }
 
     @Test
-    void itIsFoundWhereTransactionalIsFound() {
+    void annotationIsFoundWhereTransactionalIs() {
         try (AnnotationConfigApplicationContext context = start(Child.class)) {
             Child child = context.getBean(Child.class);
             Template template = context.getBean(Template.class);
@@ -313,7 +313,7 @@ class PlacementTest {
     }
 
     @Test
-    void aMethodThatNoProxyCanOverrideIsWarnedOf(CapturedOutput output) {
+    void warnsAboutAMethodThatNoProxyCanOverride(CapturedOutput output) {
         start(Unreachable.class).close();
 
         assertThat(output)
@@ -328,7 +328,7 @@ class PlacementTest {
     }
 
     @Test
-    void aListenerOfTransactionsInOneOfItsOwnIsRefusedAsByTransactional() {
+    void transactionalEventListenerIsRestrictedAsWithTransactional() {
         assertThatThrownBy(() -> start(Listener.class))
                 .hasStackTraceContaining("unless its propagation is REQUIRES_NEW or NOT_SUPPORTED");
     }

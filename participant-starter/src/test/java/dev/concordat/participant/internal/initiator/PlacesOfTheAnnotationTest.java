@@ -15,7 +15,7 @@ import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 
-/** Where the annotations are looked for. */
+/** Tests where the annotations are looked up. */
 class PlacesOfTheAnnotationTest {
 
     @GlobalTransactional(name = "by class")
@@ -33,7 +33,7 @@ class PlacesOfTheAnnotationTest {
         void dive();
     }
 
-    /** Does what the interface asks for without knowing it. */
+    /** Has the interface's method without implementing the interface. */
     static class Bird {
         public void swim() {}
 
@@ -52,31 +52,31 @@ class PlacesOfTheAnnotationTest {
     }
 
     @Test
-    void theMethodComesBeforeTheClass() throws Exception {
+    void methodAnnotationOverridesTheClass() throws Exception {
         assertThat(name(Said.class, "method", Said.class)).contains("by method");
         assertThat(name(Said.class, "inherits", Said.class)).contains("by class");
     }
 
     @Test
-    void theInterfaceComesLastEvenIfTheMethodIsInheritedFromAClassThatDoesNotKnowIt() throws Exception {
+    void interfaceComesLastEvenForAMethodOfAnUnrelatedSuperclass() throws Exception {
         assertThat(name(Swimming.class, "swim", Duck.class)).contains("by interface");
         assertThat(name(Swimming.class, "dive", Duck.class)).isEmpty();
         assertThat(name(Swimming.class, "swim", SaidDuck.class)).contains("by class");
     }
 
     @Test
-    void methodsOfEveryObjectAreNeverMeant() throws Exception {
+    void methodsOfObjectAreNeverMatched() throws Exception {
         assertThat(new GlobalTransactionalSource().find(Object.class.getMethod("toString"), Said.class))
                 .isEmpty();
     }
 
     @Test
-    void aClassWithoutTheAnnotationIsRuledOutAtOnce() {
+    void classWithoutTheAnnotationIsRuledOutEarly() {
         assertThat(new Annotations().areOn(Said.class)).isTrue();
         assertThat(new Annotations().areOn(String.class)).isFalse();
     }
 
-    /** Its rollback may be missing in the whole. */
+    /** A bean whose rollback does not abort the global transaction. */
     static class Spare {
         final AtomicReference<Boolean> mayBeMissed = new AtomicReference<>();
 
@@ -87,7 +87,7 @@ class PlacesOfTheAnnotationTest {
     }
 
     @Test
-    void toleranceIsPutAroundTheMethodOutsideOfEverythingAndEndsWithIt() {
+    void rollbackToleranceWrapsTheMethodAndEndsWithIt() {
         ToleratesRollbackPostProcessor processor = new ToleratesRollbackPostProcessor();
         processor.setBeanFactory(new DefaultListableBeanFactory());
         Spare target = new Spare();
@@ -104,7 +104,7 @@ class PlacesOfTheAnnotationTest {
     }
 
     @Test
-    void toleranceStandsBeforeTheAdviceThatIsThere() {
+    void rollbackTolerancePrecedesExistingAdvice() {
         ToleratesRollbackPostProcessor processor = new ToleratesRollbackPostProcessor();
         processor.setBeanFactory(new DefaultListableBeanFactory());
         ProxyFactory factory = new ProxyFactory(new Spare());

@@ -17,7 +17,7 @@ class UnsettledTransactionTemplateTest {
     @EnumSource(
             value = Propagation.class,
             names = {"REQUIRED", "REQUIRES_NEW", "MANDATORY"})
-    void whatNeedsATransactionIsRefused(Propagation propagation) {
+    void rejectsWorkThatNeedsATransaction(Propagation propagation) {
         assertThatThrownBy(() -> template.execute(
                         GlobalTransactionOptions.DEFAULTS.withPropagation(propagation), transaction -> "done"))
                 .isInstanceOf(CannotCreateTransactionException.class)
@@ -28,7 +28,7 @@ class UnsettledTransactionTemplateTest {
     @EnumSource(
             value = Propagation.class,
             names = {"SUPPORTS", "NOT_SUPPORTED", "NEVER"})
-    void whatNeedsNoneIsDoneWithoutOne(Propagation propagation) {
+    void runsWorkThatNeedsNoTransaction(Propagation propagation) {
         String result = template.execute(
                 GlobalTransactionOptions.DEFAULTS.withPropagation(propagation),
                 transaction -> transaction == null ? "done" : "inside");

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What was set for work outside of global transactions does not stay behind in the pool. */
+/** Tests that session settings for work outside global transactions do not leak into the pool. */
 class BackToThePoolIT {
 
     private final Bench bench = new Bench(PostgresServer.shared().createDatabase()).withTables();
@@ -36,7 +36,7 @@ class BackToThePoolIT {
     }
 
     @Test
-    void aSessionThatIsGivenBackInTheMiddleOfATransactionIsNotReadOnlyForTheNext() throws SQLException {
+    void sessionReturnedMidTransactionIsNotLeftReadOnly() throws SQLException {
         try (Connection driver = bench.plain().getConnection()) {
             Connection pooled = new KeptOpen(driver);
             EnlistingConnection refusing = refusing(pooled);
@@ -44,7 +44,7 @@ class BackToThePoolIT {
             assertThatThrownBy(() -> Bench.execute(refusing, "insert into note values ('outside')"))
                     .hasStackTraceContaining("concordat.participant.writes-outside");
             refusing.close();
-            // As pools do that find a connection in a transaction.
+            // Pools do this when a connection is returned in a transaction.
             if (!driver.getAutoCommit()) {
                 driver.rollback();
                 driver.setAutoCommit(true);

@@ -24,7 +24,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
-/** A database with the fence and one table, and connections to it that enlist, without an application around them. */
+/** A test fixture with a database, the fence table, one data table and enlisting connections, but no application. */
 final class Bench {
 
     static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
@@ -64,12 +64,15 @@ final class Bench {
         this.resource = participating.resource();
     }
 
-    /** Connections as the driver makes them. */
+    /** Returns a source of unwrapped driver connections. */
     DriverManagerDataSource plain() {
         return plain;
     }
 
-    /** Nothing interrupts a thread that reads from a socket, and a wait without a bound is to fail and not to hang. */
+    /**
+     * Returns the database with a socket timeout. A thread that reads from a socket cannot be interrupted, and an
+     * unbounded wait must fail the test instead of hanging it.
+     */
     static Database impatient(Database database) {
         String separator = database.url().contains("?") ? "&" : "?";
         return new Database(
@@ -80,7 +83,7 @@ final class Bench {
         return new DriverManagerDataSource(database.url(), database.user(), database.password());
     }
 
-    /** The fence table and a table {@code note}. */
+    /** Creates the fence table and a table {@code note}. */
     Bench withTables() {
         try {
             execute(new ClassPathResource("db/participant/V1__concordat_fence.sql")
@@ -140,7 +143,7 @@ final class Bench {
         return new BranchKey(transaction, new BranchId(branch));
     }
 
-    /** A wrapped connection of a driver's one, as a pool without any state of its own would give it. */
+    /** Wraps a new driver connection, as a stateless pool would return it. */
     EnlistingConnection connect() throws SQLException {
         return connect(plain.getConnection());
     }
@@ -162,7 +165,7 @@ final class Bench {
         return begin(PrepareMode.ON_RETURN).bind();
     }
 
-    /** Another global transaction. */
+    /** Creates another global transaction. */
     BranchScope begin(PrepareMode prepare) {
         book = BranchRegistry.ofInitiator(OWNER.participant(), false);
         transaction = newId();
@@ -175,12 +178,12 @@ final class Bench {
         return TransactionId.of(System.currentTimeMillis(), random);
     }
 
-    /** What a test does in a local transaction. */
+    /** A test's work in a local transaction. */
     interface Work {
         void on(Connection connection) throws SQLException;
     }
 
-    /** Runs one local transaction of a global one to its vote. */
+    /** Runs one local transaction of a global transaction up to its vote. */
     void inBranch(Work work) throws SQLException {
         BranchScope.Binding binding = begin();
         try (Connection connection = connect()) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
-/** Where a branch may begin, and what it needs for that. */
+/** Tests the conditions under which a branch may begin. */
 class BranchBeginningTest {
 
     private final DatabaseIdentity here = new DatabaseIdentity("server", 1);
@@ -45,7 +45,7 @@ class BranchBeginningTest {
     }
 
     @Test
-    void whatIsAtWorkHasASlotUntilItIsRolledBack() throws SQLException {
+    void activeBranchHoldsASlotUntilItRollsBack() throws SQLException {
         update(connection, INSERT);
         assertThat(slots(bench).isQuiet(here)).isFalse();
 
@@ -55,7 +55,7 @@ class BranchBeginningTest {
     }
 
     @Test
-    void whatWasEndedBehindItsBackHasNoneEither() throws SQLException {
+    void branchEndedOnTheDriverConnectionReleasesItsSlot() throws SQLException {
         update(connection, INSERT);
         connection.unwrap(BaseConnection.class).commit();
 
@@ -65,7 +65,7 @@ class BranchBeginningTest {
     }
 
     @Test
-    void onlyWhoSaysThatItReadsNeedsNone() throws SQLException {
+    void onlyADeclaredReadOnlyBranchNeedsNoSlot() throws SQLException {
         look(bench, 1, "somebody's");
         assertThatThrownBy(() -> update(connection, "select 1")).hasMessageContaining("low on slots");
 
@@ -75,7 +75,7 @@ class BranchBeginningTest {
     }
 
     @Test
-    void whoJoinsWhatIsHeldOpenNeedsNoneEither() throws SQLException {
+    void joiningAHeldTransactionNeedsNoSlot() throws SQLException {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             Connection first = holding.connection();
             update(first, INSERT);
@@ -87,7 +87,7 @@ class BranchBeginningTest {
     }
 
     @Test
-    void aBranchThatDoesNotBeginGivesItsSlotBack() throws SQLException {
+    void branchThatFailsToBeginReleasesItsSlot() throws SQLException {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             look(holding, 5);
             holding.held.drain(Duration.ZERO);
@@ -99,7 +99,7 @@ class BranchBeginningTest {
     }
 
     @Test
-    void whereNobodyCouldFinishItTheWholeCannotCommit() throws SQLException {
+    void databaseThatPhaseTwoCannotReachForcesAnAbort() throws SQLException {
         ScriptedDatabase unknown = new ScriptedDatabase("app").leadsTo(9, "app", false);
         Connection stray = new EnlistingDataSource(unknown, bench.enlistment).getConnection();
         stray.setAutoCommit(false);
@@ -119,9 +119,9 @@ class BranchBeginningTest {
         assertThat(bench.server.sent()).containsExactly(INSERT);
     }
 
-    /** It would be delivered at once. */
+    /** The notification would be delivered immediately. */
     @Test
-    void whatNotifiesByAFunctionIsRefusedOutsideOfALocalTransaction() throws SQLException {
+    void notifyingFunctionIsRejectedOutsideALocalTransaction() throws SQLException {
         bench.server.answers("pg_proc", "name,text,view", new Object[] {"tells", "perform pg_notify('x', '')", false});
         connection.setAutoCommit(true);
 

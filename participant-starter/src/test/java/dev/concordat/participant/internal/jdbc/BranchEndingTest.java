@@ -29,7 +29,7 @@ import org.postgresql.core.BaseConnection;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** How a local transaction comes to its vote where that takes more than one look. */
+/** Tests how a local transaction reaches its vote when that takes more than one check. */
 @ExtendWith(OutputCaptureExtension.class)
 class BranchEndingTest {
 
@@ -47,9 +47,9 @@ class BranchEndingTest {
         bench.close();
     }
 
-    /** PREPARE refuses what has notified; a commit would deliver it before the decision. */
+    /** PREPARE rejects a transaction that has notified; a commit would deliver the notification before the decision. */
     @Test
-    void whatMayHaveNotifiedAndNothingElseIsPreparedForATrial() throws SQLException {
+    void readerThatMayHaveNotifiedGetsATrialPrepare() throws SQLException {
         DatabaseIdentity here = new DatabaseIdentity("server", 1);
         SlotGate slots = bench.bank.resource().slots();
         slots.look(here, List::<String>of, gids -> new SlotGate.Seen(5, gids));
@@ -63,7 +63,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatHasNotifiedIsRefused() throws SQLException {
+    void branchThatNotifiedIsRefused() throws SQLException {
         server.fails(PREPARE, "0A000");
         update(connection, "select pg_notify('news', 'a')");
 
@@ -73,7 +73,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatWasNotCountedIsAskedFor() throws SQLException {
+    void queriesForWritesIfThereIsNoUpdateCount() throws SQLException {
         server.says("pg_current_xact_id_if_assigned", "77");
         update(connection, "call writes()");
 
@@ -84,7 +84,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatHasWrittenNothingIsCommittedPlainly() throws SQLException {
+    void branchWithoutWritesIsCommittedDirectly() throws SQLException {
         server.says("pg_current_xact_id_if_assigned", null);
         update(connection, "call reads()");
 
@@ -93,9 +93,9 @@ class BranchEndingTest {
         assertThat(server.sent()).endsWith(ASSIGNED, "commit");
     }
 
-    /** Nobody has seen what was done there. */
+    /** The starter cannot see the work on the unwrapped connection. */
     @Test
-    void whoHadTheDriversOwnConnectionAndLeftNothingOpenMayHaveCommittedThere() throws SQLException {
+    void unwrappedConnectionWithoutAnOpenTransactionForcesAnAbort() throws SQLException {
         connection.unwrap(BaseConnection.class);
 
         assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
@@ -104,7 +104,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatWasEndedOnTheDriversOwnConnectionDoomsTheWhole() throws SQLException {
+    void commitOnTheUnwrappedConnectionForcesAnAbort() throws SQLException {
         update(connection, INSERT);
         connection.unwrap(BaseConnection.class).commit();
 
@@ -115,7 +115,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatHasNoTimeLeftIsRolledBack() throws SQLException {
+    void timedOutBranchIsRolledBack() throws SQLException {
         update(connection, INSERT);
         bench.nanos.addAndGet(ScriptedBench.TIME.toNanos());
 
@@ -125,7 +125,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void aPrepareWhoseAnswerIsLostIsLookedFor() throws SQLException {
+    void lostPrepareResponseIsFollowedByALookup() throws SQLException {
         server.fails(PREPARE, "08006");
         update(connection, INSERT);
 
@@ -135,7 +135,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatTheApplicationHasSetForItsWaitsHoldsForPrepareToo() throws SQLException {
+    void applicationsLockTimeoutAlsoAppliesToPrepare() throws SQLException {
         update(connection, "set local lock_timeout = '3s'");
         update(connection, INSERT);
 
@@ -146,7 +146,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void otherwiseItWaitsAsLongAsABranchMay() throws SQLException {
+    void prepareUsesTheBranchLockTimeoutByDefault() throws SQLException {
         update(connection, INSERT);
 
         connection.commit();
@@ -166,7 +166,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatIsPreparedIsRememberedAndKeepsItsSlot() throws SQLException {
+    void preparedBranchIsRememberedAndKeepsItsSlot() throws SQLException {
         DatabaseIdentity here = new DatabaseIdentity("server", 1);
         SlotGate slots = bench.bank.resource().slots();
         slots.look(here, List::<String>of, gids -> new SlotGate.Seen(5, gids));
@@ -181,9 +181,9 @@ class BranchEndingTest {
         assertThat(slots.isQuiet(here)).isTrue();
     }
 
-    /** A prepared transaction belongs to whoever prepares it. */
+    /** A prepared transaction belongs to the role that prepares it. */
     @Test
-    void theRoleIsPutBackBeforeItIsPrepared() throws SQLException {
+    void roleIsRestoredBeforePrepare() throws SQLException {
         update(connection, INSERT);
 
         connection.commit();
@@ -195,7 +195,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void aQueryThatHasWrittenIsNotTakenForAReaderAgain() throws SQLException {
+    void queryThatWroteIsNotTreatedAsReadOnlyAgain() throws SQLException {
         server.fails("no reader, but transaction", "22P02");
         update(connection, "select writes()");
         connection.commit();
@@ -212,7 +212,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatWasNeverExecutedIsNoWork() throws SQLException {
+    void unexecutedStatementIsNotWork() throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.addBatch(INSERT);
         }
@@ -223,9 +223,9 @@ class BranchEndingTest {
         assertThat(bench.book.prepared()).isEmpty();
     }
 
-    /** Its name says in which database it is; the caller, who has aborted it, knew it by a shorter one. */
+    /** The branch name includes the database tag, but the caller aborted it under the shorter name. */
     @Test
-    void workThatComesAfterItsAbortIsRefusedWhereSeveralDatabasesTakePart() throws SQLException {
+    void rejectsWorkAfterItsAbortWithSeveralDatabases() throws SQLException {
         ScriptedDatabase stock =
                 new ScriptedDatabase("app").says("to_regclass", "public").leadsTo(2, "app", false);
         ParticipatingDatabase second = ParticipatingDatabase.behind(
@@ -249,7 +249,7 @@ class BranchEndingTest {
         assertThat(bench.hasSent(PREPARE)).isFalse();
     }
 
-    /** Each under its own name, which has the time that was left. */
+    /** Scripts these branches as prepared, each under its own gid, which includes the remaining time. */
     private void hasPrepared(String... branches) {
         server.answers(
                 "pg_prepared_xacts p",
@@ -262,7 +262,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatWasPreparedAlthoughTheAnswerWasLostCounts(CapturedOutput output) throws SQLException {
+    void preparedBranchCountsDespiteALostResponse(CapturedOutput output) throws SQLException {
         update(connection, INSERT);
         server.fails(PREPARE, "08006");
         hasPrepared("1", "0", "0.1");
@@ -275,7 +275,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void anAnswerThatCameIsNotSaidToBeLost(CapturedOutput output) throws SQLException {
+    void receivedResponseIsNotLoggedAsLost(CapturedOutput output) throws SQLException {
         update(connection, INSERT);
 
         connection.commit();
@@ -283,9 +283,9 @@ class BranchEndingTest {
         assertThat(output).doesNotContain("The response to PREPARE was lost");
     }
 
-    /** It is there, but nobody sees it before the outcome. */
+    /** The row exists, but is invisible until the outcome. */
     @Test
-    void whoRollsBackAfterMeetingRowsOfItsOwnTransactionIsToldWhere() throws SQLException {
+    void rollbackAfterOverlappingAnOwnBranchNamesTheTable() throws SQLException {
         update(connection, INSERT);
         connection.commit();
         server.answers("with locks as materialized", "gid,tables", new Object[] {"concordat:c:t:1:bank:5", "note"});
@@ -297,7 +297,7 @@ class BranchEndingTest {
     }
 
     @Test
-    void whatIsRefusedIsMissingInTheWhole() throws SQLException {
+    void refusedBranchAbortsTheGlobalTransaction() throws SQLException {
         server.fails(PREPARE, "42710");
         update(connection, INSERT);
         assertThatThrownBy(connection::commit).isInstanceOf(BranchRefusedException.class);

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** A branch is never without a watch. */
+/** Tests that every branch has a watcher thread. */
 class BranchWatchTest {
 
     private final StatementWait branch = new StatementWait(
@@ -22,7 +22,7 @@ class BranchWatchTest {
     private final AtomicInteger started = new AtomicInteger();
     private boolean late;
 
-    /** A branch begins in the moment between the last look at them and the end of the thread. */
+    /** Simulates a branch that begins between the watcher's last check and the end of its thread. */
     private final Set<StatementWait> branches = new HashSet<>() {
         private static final long serialVersionUID = 1L;
 
@@ -44,7 +44,7 @@ class BranchWatchTest {
             });
 
     @Test
-    void aBranchThatBeginsWhileTheWatchEndsIsSeenByItOrByANewOne() {
+    void branchThatBeginsWhileTheWatcherStopsIsStillWatched() {
         watch.add(branch);
         watch.remove(branch);
         late = true;
@@ -56,7 +56,7 @@ class BranchWatchTest {
     }
 
     @Test
-    void aWatchEndsWhereThereIsNothingToSee() {
+    void watcherStopsWhenThereAreNoBranches() {
         watch.add(branch);
         watch.remove(branch);
 

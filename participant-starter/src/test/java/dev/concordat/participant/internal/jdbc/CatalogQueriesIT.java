@@ -24,13 +24,16 @@ import org.springframework.asm.ClassReader;
 import org.springframework.core.io.Resource;
 import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 
-/** The starter's catalog queries are too cheap to be JIT-compiled, and wait for no lock on the application's tables. */
+/**
+ * Tests that the starter's catalog queries are too cheap to be JIT-compiled, and wait for no lock on the application's
+ * tables.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class CatalogQueriesIT {
 
     private static final int CONSTANT_STRING = 8;
 
-    /** Without the fragments of concatenations, which end in a quote or a blank or hold a placeholder of javac's. */
+    /** Excludes fragments of concatenations, which end in a quote or a blank or contain a javac placeholder. */
     private static final Pattern CATALOG_QUERY =
             Pattern.compile("(?s)(?!.*[\\x01;])(select|with) .*(\\bpg_|to_regclass).*[^' (]");
 

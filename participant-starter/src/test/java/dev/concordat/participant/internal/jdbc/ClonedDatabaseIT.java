@@ -26,7 +26,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A service uses a database and a physical copy of it, which has the same system identifier and oid. */
+/** Tests a service that uses a database and a physical copy of it, which has the same system identifier and oid. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClonedDatabaseIT {
 
@@ -89,7 +89,7 @@ class ClonedDatabaseIT {
     /** Released versions use no tag, or one that both copies share. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void recoversWhatAReleasedVersionPreparedInTheClone(boolean tagged) throws SQLException {
+    void recoversBranchesThatAReleasedVersionPreparedInTheClone(boolean tagged) throws SQLException {
         BranchKey key = PooledService.newKey(tagged ? "1." + originTag() : "1");
         clone.execute("begin; " + insert("released " + tagged) + "; "
                 + new FenceTable("public").insertWork(Bench.OWNER, key) + "; prepare transaction '"

@@ -11,14 +11,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 
-/** Where a connection leads, asked of a real server. */
+/** Tests identifying the database behind a connection, against a real server. */
 class ConnectionMetadataCacheIT {
 
     private final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
     private final Database database = PostgresServer.shared().createDatabase();
 
     @Test
-    void connectionsOfOneDatabaseAreTheSameAndOfTwoAreNot() throws Exception {
+    void connectionsShareAnIdentityOnlyWithinOneDatabase() throws Exception {
         try (Connection one = database.connect();
                 Connection two = database.connect();
                 Connection other = PostgresServer.shared().createDatabase().connect()) {
@@ -33,7 +33,7 @@ class ConnectionMetadataCacheIT {
     }
 
     @Test
-    void aConnectionIsAskedOnce() throws Exception {
+    void connectionIsQueriedOnce() throws Exception {
         try (Connection connection = database.connect()) {
             ConnectionMetadata first = introductions.of(connection);
             execute(connection, "set lock_timeout = '7s'");
@@ -46,7 +46,7 @@ class ConnectionMetadataCacheIT {
     }
 
     @Test
-    void theQuestionTakesNoSnapshotOfTheTransactionThatBegins() throws Exception {
+    void queryTakesNoSnapshotForTheNewTransaction() throws Exception {
         try (Connection connection = database.connect();
                 Connection other = database.connect()) {
             execute(other, "create table seen (id int)");
@@ -62,7 +62,7 @@ class ConnectionMetadataCacheIT {
     }
 
     @Test
-    void whatIsOpenAlreadyIsLeftOpen() throws Exception {
+    void openTransactionIsLeftOpen() throws Exception {
         try (Connection connection = database.connect()) {
             execute(connection, "create table kept (id int)");
             connection.setAutoCommit(false);
@@ -76,7 +76,7 @@ class ConnectionMetadataCacheIT {
     }
 
     @Test
-    void aServerThatDoesNotTellItsIdentifierIsKnownByItsStart() throws Exception {
+    void serverThatHidesItsIdentifierIsKnownByItsStartTime() throws Exception {
         try (LocalPostgres strict = LocalPostgres.start()) {
             Database first = strict.createDatabase();
             Database second = strict.createDatabase();

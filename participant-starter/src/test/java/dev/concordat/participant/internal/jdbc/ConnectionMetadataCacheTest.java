@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 
-/** How a connection is asked where it leads, without anything in its way. */
+/** Tests that querying a connection's metadata does not interfere with its use. */
 class ConnectionMetadataCacheTest {
 
     private static final String ALLOWED = "has_function_privilege";
@@ -19,7 +19,7 @@ class ConnectionMetadataCacheTest {
     private final Connection connection = server.getConnection();
 
     @Test
-    void itIsAskedOnceInItsLifeAndOutsideOfAnyTransaction() throws SQLException {
+    void connectionIsQueriedOnceAndOutsideAnyTransaction() throws SQLException {
         connection.setAutoCommit(false);
 
         assertThat(introductions.of(connection).name()).isEqualTo("db1");
@@ -32,7 +32,7 @@ class ConnectionMetadataCacheTest {
     }
 
     @Test
-    void whereTheServersIdentifierIsNotToldItsStartIs() throws SQLException {
+    void usesTheStartTimeIfTheIdentifierIsUnavailable() throws SQLException {
         server.fails("pg_control_system", "42501");
 
         introductions.of(connection);
@@ -41,15 +41,15 @@ class ConnectionMetadataCacheTest {
     }
 
     @Test
-    void anyOtherFailureIsOne() {
+    void otherFailuresArePropagated() {
         server.fails("pg_control_system", "08006");
 
         assertThatThrownBy(() -> introductions.of(connection)).isInstanceOf(SQLException.class);
     }
 
-    /** A question that fails would fail it. */
+    /** A failing query would fail the transaction. */
     @Test
-    void insideOfATransactionNothingIsAskedThatMayNotBeAnswered() throws SQLException {
+    void runsNoUnpermittedQueryInsideATransaction() throws SQLException {
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
@@ -63,7 +63,7 @@ class ConnectionMetadataCacheTest {
     }
 
     @Test
-    void whereItMayBeAskedItIsThereToo() throws SQLException {
+    void queriesTheIdentifierInsideATransactionIfPermitted() throws SQLException {
         connection.setAutoCommit(false);
         try (Statement statement = connection.createStatement()) {
             statement.execute("select 1");
@@ -76,7 +76,7 @@ class ConnectionMetadataCacheTest {
     }
 
     @Test
-    void whoDoesNotSayIsNoDatabase() {
+    void failsIfTheServerReturnsNoIdentity() {
         assertThatThrownBy(() -> introductions.of(new ScriptedDatabase("app").getConnection()))
                 .hasMessageContaining("did not return the identity of the database");
     }

@@ -13,7 +13,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** Routing of commits and aborts among standbys, clones and restarted servers. */
+/** Tests the routing of commits and aborts among standbys, clones and restarted servers. */
 class CopiesTest extends TwoDatabases {
 
     private static final String ORIGIN_TAG = new DatabaseIdentity("server", 1).tag();
@@ -41,7 +41,7 @@ class CopiesTest extends TwoDatabases {
     }
 
     @Test
-    void aPrimaryThatBecameAStandbyGivesNoFinalAnswer() throws SQLException {
+    void primaryThatBecameAStandbyGivesNoFinalResult() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         orders.answers("select kind", "kind", new Object[] {"tombstone"});
@@ -55,7 +55,7 @@ class CopiesTest extends TwoDatabases {
     }
 
     @Test
-    void aStandbyOfAnotherDatabaseHoldsUpOnlyWhatMayBeThere() throws SQLException {
+    void standbyOfAnotherDatabaseDelaysOnlyBranchesItMayHold() throws SQLException {
         add("orders", orders);
         add("reports", server(2, "app", true));
         orders.answers("select kind", "kind", new Object[] {"tombstone"});
@@ -68,7 +68,7 @@ class CopiesTest extends TwoDatabases {
     }
 
     @Test
-    void aReplicaHoldsUpNothing() throws SQLException {
+    void replicaDelaysNothing() throws SQLException {
         add("orders", orders);
         add("replica", new ScriptedDatabase("app").startedAt(5).leadsTo(1, "app", true));
 

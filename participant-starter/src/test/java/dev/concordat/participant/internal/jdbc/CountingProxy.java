@@ -18,8 +18,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Stands between driver and server and counts by the protocol itself: a round trip begins where the driver speaks after
- * the server has answered; a statement is a Bind or a simple query.
+ * A proxy between driver and server that counts round trips and statements in the wire protocol. A round trip begins
+ * when the driver sends after a server response; a statement is a Bind or a simple query.
  */
 final class CountingProxy implements AutoCloseable {
 
@@ -58,12 +58,12 @@ final class CountingProxy implements AutoCloseable {
         return statements.get();
     }
 
-    /** What was parsed or queried, in order. */
+    /** Returns the parsed or queried SQL, in order. */
     List<String> texts() {
         return List.copyOf(texts);
     }
 
-    /** To be called while nothing is under way; what closes a connection is never answered. */
+    /** Resets the counts. Call it while nothing is in flight; the message that closes a connection gets no response. */
     void reset() {
         answered.set(true);
         roundTrips.set(0);
@@ -98,7 +98,7 @@ final class CountingProxy implements AutoCloseable {
                 out.flush();
             }
         } catch (IOException closed) {
-            // The other side went away.
+            // The other side disconnected.
         }
     }
 
@@ -107,7 +107,7 @@ final class CountingProxy implements AutoCloseable {
                 to;
                 DataInputStream in = new DataInputStream(new BufferedInputStream(from.getInputStream(), 65_536));
                 OutputStream out = new BufferedOutputStream(to.getOutputStream(), 65_536)) {
-            // Messages without a type come first: requests for encryption, which are answered no, and the start.
+            // Untyped messages come first: encryption requests, which are declined, and the startup message.
             boolean started = false;
             while (!started) {
                 int length = in.readInt();
@@ -130,9 +130,9 @@ final class CountingProxy implements AutoCloseable {
                 }
             }
         } catch (EOFException closed) {
-            // The driver went away.
+            // The driver disconnected.
         } catch (IOException closed) {
-            // The server went away.
+            // The server disconnected.
         }
     }
 
@@ -166,7 +166,7 @@ final class CountingProxy implements AutoCloseable {
         }
     }
 
-    /** Without the name of the prepared statement, if it has one. */
+    /** Returns the SQL without the name of the prepared statement, if it has one. */
     private static String text(byte[] body) {
         String[] parts = new String(body, StandardCharsets.UTF_8).split("\0", -1);
         return parts.length > 1 && !parts[1].isBlank() ? parts[1] : parts[0];

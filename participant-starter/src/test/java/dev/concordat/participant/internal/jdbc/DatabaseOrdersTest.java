@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Which of several databases an order goes to, and what comes of it while one is away. */
+/** Tests which of several databases receives an order, and the result while one is unreachable. */
 @ExtendWith(OutputCaptureExtension.class)
 class DatabaseOrdersTest extends TwoDatabases {
 
@@ -28,7 +28,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void anOrderGoesToTheDatabaseThatItsBranchIsNamedAfter() throws SQLException {
+    void orderGoesToTheDatabaseInTheBranchName() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         hasCommitted(stock);
@@ -43,7 +43,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void aBranchWithoutSuchANameIsLookedForInAll() throws SQLException {
+    void untaggedBranchIsSearchedInAllDatabases() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.HAZARD);
@@ -54,7 +54,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void whereOneOfThemIsAwayNobodyKnowsYet() throws SQLException {
+    void resultIsInconclusiveWhileADatabaseIsUnreachable() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         stock.fails(WHO, "08006");
@@ -73,9 +73,9 @@ class DatabaseOrdersTest extends TwoDatabases {
         return server.sent().stream().anyMatch(sql -> sql.startsWith(piece));
     }
 
-    /** Each of them may end only what is its own. */
+    /** Each role may finish only its own branches. */
     @Test
-    void ofTwoRolesInOneDatabaseTheOwnerOfTheBranchIsOrdered() throws SQLException {
+    void orderGoesToTheRoleThatOwnsTheBranch() throws SQLException {
         ScriptedDatabase reports = server(1, "reports", false);
         add("orders", orders);
         add("reports", reports);
@@ -89,7 +89,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void whereTheFirstOfTwoRolesIsAwayTheOtherIsAsked() throws SQLException {
+    void secondRoleIsUsedWhileTheFirstIsUnreachable() throws SQLException {
         ScriptedDatabase reports = server(1, "reports", false);
         add("orders", orders);
         add("reports", reports);
@@ -102,7 +102,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void anAbortGoesToAllAndComesAgainWhileOneIsAway() throws SQLException {
+    void abortGoesToAllAndIsRetriedWhileOneIsUnreachable() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         orders.says("insert into", 1);
@@ -114,7 +114,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void aVoteThatNobodyKnowsIsNoAnswerWhileOneIsAway() throws SQLException {
+    void unknownBranchGetsNoVoteWhileADatabaseIsUnreachable() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         stock.fails(WHO, "08006");
@@ -123,7 +123,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void whatIsWithdrawnGoesToWhoHasPreparedIt() throws SQLException {
+    void withdrawalGoesToTheDatabaseThatPreparedTheBranch() throws SQLException {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
         assertThatThrownBy(() -> databases.withdraw(key("1"))).hasMessageContaining("is no longer known");
@@ -136,7 +136,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void whereThereIsOneDatabaseWhatIsWithdrawnWasThere() throws SQLException {
+    void withdrawalGoesToTheOnlyDatabase() throws SQLException {
         add("orders", orders);
         hasPrepared(orders, "app", key("1"));
         orders.once();
@@ -147,7 +147,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void whoHasPreparedABranchIsAskedFirst() throws SQLException {
+    void databaseThatPreparedTheBranchIsTriedFirst() throws SQLException {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
         second.resource().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
@@ -164,7 +164,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void aDatabaseIsSaidToBeAwayOnceAndToBeBackOnce(CapturedOutput output) throws SQLException {
+    void outageAndRecoveryAreEachLoggedOnce(CapturedOutput output) throws SQLException {
         add("orders", orders);
         add("stock", stock);
         stock.fails(WHO, "08006");
@@ -187,7 +187,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void whereAllHaveAnsweredAnAbortIsDone() throws SQLException {
+    void abortIsDoneWhenAllDatabasesResponded() throws SQLException {
         add("orders", orders);
         add("stock", stock);
         orders.answers("select kind", "kind", new Object[] {"tombstone"});
@@ -197,7 +197,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     }
 
     @Test
-    void aCommitWaitsForTheDatabaseThatIsNotMadeYet() throws SQLException {
+    void commitWaitsForADataSourceThatIsNotCreatedYet() throws SQLException {
         add("orders", orders);
         databases.expect("tenant");
         assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.RETRY);

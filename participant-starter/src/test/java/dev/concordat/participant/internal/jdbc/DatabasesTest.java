@@ -13,11 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Which of several databases a connection belongs to, and what waits in them. */
+/** Tests which of several databases a connection belongs to, and the listing of their in-doubt branches. */
 class DatabasesTest extends TwoDatabases {
 
     @Test
-    void aConnectionIsAtHomeWhereItHasGotToAndItsBranchesSoNamedIfThereAreSeveral() throws SQLException {
+    void connectionMapsToItsDatabaseWithATagIfThereAreSeveral() throws SQLException {
         ParticipatingDatabase home = add("orders", orders);
         assertThat(databases.homeOf(orders.getConnection()))
                 .isInstanceOfSatisfying(
@@ -31,7 +31,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void whereNobodyCouldFinishABranchNoneBegins() throws SQLException {
+    void noBranchBeginsWherePhaseTwoCannotFinishIt() throws SQLException {
         add("orders", orders);
 
         assertThat(databases.homeOf(stock.getConnection()))
@@ -50,7 +50,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void whatIsLookedAtAgainMayBeHomeByNow() throws SQLException {
+    void databasesAreRecheckedForAnUnknownConnection() throws SQLException {
         ScriptedDatabase moved = server(7, "app", false);
         add("orders", moved);
         moved.leadsTo(1, "app", false);
@@ -59,7 +59,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void whoeverFollowsTheLoginsIsAskedBeforeAConnectionIsRefused() throws SQLException {
+    void loginsAreRenewedBeforeAConnectionIsRefused() throws SQLException {
         databases.renewBy(() -> {
             try {
                 add("orders", orders);
@@ -72,7 +72,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void whereAllAreAwayNobodyKnowsWhatIsInDoubt() throws SQLException {
+    void inDoubtBranchesAreUnknownIfAllDatabasesAreUnreachable() throws SQLException {
         add("orders", orders);
         orders.fails(WHO, "08006");
 
@@ -80,7 +80,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void whatHasLeftIsAskedNoMore() throws SQLException {
+    void removedDatabaseIsNoLongerQueried() throws SQLException {
         databases.remove(add("orders", orders));
 
         assertThat(databases.all()).isEmpty();
@@ -93,7 +93,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void whatIsInDoubtComesFromAllTheOldestFirst() throws SQLException {
+    void listsInDoubtBranchesOfAllDatabasesOldestFirst() throws SQLException {
         assertThat(databases.all()).isEmpty();
         ParticipatingDatabase first = add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
@@ -108,7 +108,7 @@ class DatabasesTest extends TwoDatabases {
     }
 
     @Test
-    void aLookThatFindsNothingOfOursSparesTheNext() throws SQLException {
+    void checkWithoutOwnBranchesSkipsTheInDoubtQuery() throws SQLException {
         ParticipatingDatabase database = add("orders", orders);
         assertThat(database.mayWait()).as("nobody has looked yet").isTrue();
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whatever a connection is told goes to the one behind it, and comes back with its answer. */
+/** Tests that every call on a connection reaches the delegate and returns its result. */
 class DelegatingConnectionTest {
 
     private final List<String> told = new ArrayList<>();
@@ -37,7 +37,7 @@ class DelegatingConnectionTest {
         return type == void.class || type.isArray() || Modifier.isFinal(type.getModifiers()) ? null : mock(type);
     }
 
-    /** In an order that is the same in each JVM, so that one of them can be run alone. */
+    /** Returns the methods in the same order in every JVM, so that a single case can be run alone. */
     static Stream<Arguments> methods() {
         return Arrays.stream(DelegatingConnection.class.getDeclaredMethods())
                 .filter(method -> Modifier.isPublic(method.getModifiers()))
@@ -48,7 +48,7 @@ class DelegatingConnectionTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void isPassedOn(Method method, boolean yes) throws Exception {
+    void delegatesTheMethod(Method method, boolean yes) throws Exception {
         Object answer = answer(method.getReturnType(), yes);
         Connection behind = mock(Connection.class, call -> {
             told.add(call.getMethod().getName());
@@ -64,7 +64,7 @@ class DelegatingConnectionTest {
     }
 
     @Test
-    void itIsUnwrappedToItselfBeforeWhatIsBehind() throws SQLException {
+    void unwrapsToItselfBeforeTheDelegate() throws SQLException {
         Connection behind = mock();
         when(behind.isWrapperFor(String.class)).thenReturn(true);
         when(behind.unwrap(String.class)).thenReturn("behind");

@@ -13,13 +13,13 @@ class EarlierCallsTest {
     private final EarlierCalls calls = new EarlierCalls(() -> 0);
 
     @Test
-    void theFirstCallOfATransactionIsNothingToTell() {
+    void firstCallOfATransactionIsNotReported() {
         assertThat(calls.prepared(ONE, "create")).isFalse();
         assertThat(calls.prepared(OTHER, "change")).isFalse();
     }
 
     @Test
-    void eachPairOfMethodsIsToldOnce() {
+    void eachPairOfMethodsIsReportedOnce() {
         calls.prepared(ONE, "create");
         calls.prepared(OTHER, "create");
 

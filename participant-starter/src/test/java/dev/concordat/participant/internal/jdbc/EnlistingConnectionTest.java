@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
-/** What a connection sends for a local transaction inside of a global one, and what it does not let through. */
+/** Tests the SQL that a connection sends for a local transaction inside a global one, and the SQL that it rejects. */
 class EnlistingConnectionTest {
 
     private static final String PREPARE = "prepare transaction";
@@ -45,7 +45,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whatWasWrittenIsPreparedInsteadOfCommitted() throws SQLException {
+    void writingBranchIsPreparedInsteadOfCommitted() throws SQLException {
         update(INSERT);
         assertThat(hasPrepared()).isFalse();
 
@@ -57,7 +57,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whatOnlyReadIsCommittedAtOnce() throws SQLException {
+    void readOnlyBranchIsCommittedImmediately() throws SQLException {
         update("select 1");
 
         connection.commit();
@@ -67,7 +67,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whatWroteByTheServersWordAloneIsPreparedToo() throws SQLException {
+    void writeReportedOnlyByTheServerIsPrepared() throws SQLException {
         server.fails("no reader, but transaction", "22P02");
         update("select writes()");
 
@@ -89,7 +89,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whatIsRolledBackOrClosedIsNotPrepared() throws SQLException {
+    void rolledBackOrClosedBranchIsNotPrepared() throws SQLException {
         update(INSERT);
         connection.rollback();
         assertThat(server.sent()).endsWith("rollback");
@@ -112,7 +112,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void outsideOfALocalTransactionTheServerLetsNothingBeWritten() throws SQLException {
+    void sessionIsReadOnlyOutsideALocalTransaction() throws SQLException {
         connection.setAutoCommit(true);
         server.fails("insert into note", "25006");
 
@@ -126,7 +126,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void nobodySwitchesThatOff() throws SQLException {
+    void rejectsSwitchingReadOnlyModeOff() throws SQLException {
         connection.setAutoCommit(true);
 
         assertThatThrownBy(() -> update("set default_transaction_read_only = off"))
@@ -136,7 +136,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void aTransactionIsNotEndedBySql() throws SQLException {
+    void rejectsEndingTheTransactionBySql() throws SQLException {
         update(INSERT);
 
         assertThatThrownBy(() -> update("commit")).isInstanceOf(BranchRefusedException.class);
@@ -145,7 +145,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void oneThatWasEndedNeverthelessDoomsTheWhole() throws SQLException {
+    void transactionEndedAnywayForcesAnAbort() throws SQLException {
         server.endsTransactionBy("call ends()");
         update(INSERT);
 
@@ -157,7 +157,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whatCannotBePreparedIsRolledBackAndExplained() throws SQLException {
+    void unpreparableWorkIsRolledBackAndExplained() throws SQLException {
         server.fails(PREPARE, "42710");
         update(INSERT);
 
@@ -169,7 +169,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void withoutTimeNoBranchBegins() {
+    void noBranchBeginsAfterTheTimeout() {
         bench.timeLeft(Duration.ZERO);
 
         assertThatThrownBy(() -> update(INSERT)).hasMessageContaining("it has timed out");
@@ -178,7 +178,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void aStatementOfAnotherTransactionIsNotMadePartOfThisOne() throws SQLException {
+    void statementOfAnotherTransactionIsNotEnlisted() throws SQLException {
         update(INSERT);
         bench.outside();
 
@@ -186,7 +186,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whatHappensOnTheDriversOwnConnectionIsAskedForAtTheEnd() throws SQLException {
+    void unwrappedConnectionIsCheckedForWritesAtTheEnd() throws SQLException {
         server.says("pg_current_xact_id_if_assigned", "77");
         try (Statement unseen = connection.unwrap(BaseConnection.class).createStatement()) {
             unseen.executeUpdate(INSERT);
@@ -198,7 +198,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whoAsksForTheConnectionGetsTheOneThatTakesPart() throws SQLException {
+    void getConnectionReturnsTheEnlistingConnection() throws SQLException {
         assertThat(connection.getMetaData().getConnection()).isSameAs(connection);
         assertThat(connection.getMetaData().getUserName()).isEqualTo("app");
         try (Statement statement = connection.createStatement()) {
@@ -209,7 +209,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void aSavepointIsTheApplicationsOwn() throws SQLException {
+    void savepointsAreLeftToTheApplication() throws SQLException {
         update(INSERT);
         Savepoint savepoint = connection.setSavepoint("mine");
 
@@ -221,7 +221,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void afterItWasEndedOnTheDriversOwnConnectionNothingMoreIsDoneInIt() throws SQLException {
+    void rejectsWorkAfterTheUnwrappedConnectionEndedTheBranch() throws SQLException {
         update(INSERT);
         connection.unwrap(BaseConnection.class).commit();
         server.sent().clear();
@@ -232,7 +232,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void aDataSourceThatHandsOutEnlistingConnectionsIsKnownAndNotWrappedTwice() throws SQLException {
+    void enlistingDataSourceIsRecognizedAndNotWrappedTwice() throws SQLException {
         assertThat(EnlistingDataSource.handsOutEnlisting(bench.dataSource)).isTrue();
         assertThat(EnlistingDataSource.handsOutEnlisting(server)).isFalse();
         EnlistingDataSource twice = new EnlistingDataSource(bench.dataSource, mock());
@@ -242,7 +242,7 @@ class EnlistingConnectionTest {
     }
 
     @Test
-    void whoRolledBackMustRepeatItsWorkForTheWholeToCommit() throws SQLException {
+    void rollbackWithoutARetryForcesAnAbort() throws SQLException {
         update(INSERT);
 
         connection.rollback();

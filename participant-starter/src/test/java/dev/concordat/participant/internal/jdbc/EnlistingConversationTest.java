@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
-/** What becomes of the application's connection when its local transaction stays open for later ones. */
+/** Tests the application's connection when its local transaction is held open for later ones. */
 class EnlistingConversationTest {
 
     private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_REQUEST);
@@ -35,7 +35,7 @@ class EnlistingConversationTest {
         ScriptedBench.update(on, INSERT);
     }
 
-    /** Another connection of the application, with its local transaction. */
+    /** Opens another application connection, with its local transaction. */
     private Connection another() throws SQLException {
         Connection another = bench.dataSource.getConnection();
         another.setAutoCommit(false);
@@ -43,7 +43,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void aCommitEndsNothingAtTheServer() throws SQLException {
+    void commitEndsNothingOnTheServer() throws SQLException {
         update(connection);
 
         connection.commit();
@@ -53,7 +53,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void theNextLocalTransactionGoesOnBehindASavepoint() throws SQLException {
+    void nextLocalTransactionContinuesAfterASavepoint() throws SQLException {
         update(connection);
         connection.commit();
 
@@ -63,7 +63,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void aStatementThatWasMadeOnAnotherConnectionIsRefused() throws SQLException {
+    void rejectsAStatementCreatedOnAnotherConnection() throws SQLException {
         update(connection);
         connection.commit();
         Connection other = bench.dataSource.getConnection();
@@ -75,7 +75,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whatIsHeldOpenIsNotEndedBySql() throws SQLException {
+    void rejectsEndingAHeldTransactionBySql() throws SQLException {
         update(connection);
 
         assertThatThrownBy(() -> ScriptedBench.update(connection, "commit")).isInstanceOf(BranchRefusedException.class);
@@ -84,7 +84,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void theSchemaStaysAsItIs() throws SQLException {
+    void schemaCannotBeChanged() throws SQLException {
         update(connection);
 
         assertThatThrownBy(() -> connection.setSchema("tenant"))
@@ -93,7 +93,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whoExpectsAnotherSchemaOrCatalogDoesNotJoin() throws SQLException {
+    void connectionWithAnotherSchemaOrCatalogCannotJoin() throws SQLException {
         update(connection);
         connection.commit();
         Connection tenant = another();
@@ -106,7 +106,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whoSetsSomethingBySqlDoesNotJoinEither() throws SQLException {
+    void connectionWithSessionStateSetBySqlCannotJoin() throws SQLException {
         update(connection);
         connection.commit();
         Connection other = another();
@@ -120,7 +120,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void theDriversOwnConnectionIsNotHandedOut() throws SQLException {
+    void driverConnectionIsNotExposed() throws SQLException {
         update(connection);
 
         assertThatThrownBy(() -> connection.unwrap(BaseConnection.class))
@@ -140,7 +140,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whatWasWrittenThereBeforeDoomsTheWhole() throws SQLException {
+    void earlierWriteOnTheUnwrappedConnectionForcesAnAbort() throws SQLException {
         Connection other = withUnseenWork();
         server.says("pg_current_xact_id_if_assigned", "77");
 
@@ -151,7 +151,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whatWasOnlyReadThereIsForgotten() throws SQLException {
+    void earlierReadOnTheUnwrappedConnectionIsDiscarded() throws SQLException {
         Connection other = withUnseenWork();
 
         update(other);
@@ -160,9 +160,9 @@ class EnlistingConversationTest {
         assertThat(bench.book.rollbackOnly()).isEmpty();
     }
 
-    /** Its own connection went back to the pool. */
+    /** Its own connection was returned to the pool. */
     @Test
-    void whoWasRefusedForThatGoesOnWithAnotherConnection() throws SQLException {
+    void refusedConnectionContinuesOnANewSession() throws SQLException {
         Connection other = withUnseenWork();
         int own = server.session();
         server.says("pg_current_xact_id_if_assigned", "77");
@@ -175,7 +175,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whoHasDoneNothingThereIsNotAskedWhetherItHasWritten() throws SQLException {
+    void unusedConnectionIsNotCheckedForWrites() throws SQLException {
         update(connection);
         connection.commit();
 
@@ -185,7 +185,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whoCannotSayWhetherItHasWrittenCountsAsIfItHad() throws SQLException {
+    void failedWriteCheckCountsAsAWrite() throws SQLException {
         Connection other = withUnseenWork();
         server.fails("pg_current_xact_id_if_assigned", "25P02");
 
@@ -195,7 +195,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void savepointsOfTheApplicationAreTakenAndGivenUpOnTheSameConnection() throws SQLException {
+    void applicationSavepointsAreSetAndReleasedOnOneConnection() throws SQLException {
         update(connection);
         Savepoint savepoint = connection.setSavepoint();
         update(connection);
@@ -207,9 +207,9 @@ class EnlistingConversationTest {
         assertThat(bench.held.holds(ID)).isTrue();
     }
 
-    /** Behind it a call has done something, which its caller believes to be there. */
+    /** A call has done work since the savepoint, and its caller relies on that work. */
     @Test
-    void whoGoesBackBehindWhatOthersDidDoomsTheWhole() throws SQLException {
+    void rollbackPastAnotherCallsWorkForcesAnAbort() throws SQLException {
         update(connection);
         Savepoint savepoint = connection.setSavepoint("mine");
         Connection inner = another();
@@ -223,7 +223,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void aConnectionThatIsAbortedEndsWhatWasAtWorkOnIt() throws SQLException {
+    void abortingAConnectionEndsItsActiveWork() throws SQLException {
         update(connection);
 
         connection.abort(Runnable::run);
@@ -233,7 +233,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void theWishToOnlyReadGoesAlongToTheNextConnection() throws SQLException {
+    void readOnlyFlagCarriesOverToTheNextConnection() throws SQLException {
         update(connection);
         connection.commit();
 
@@ -244,7 +244,7 @@ class EnlistingConversationTest {
     }
 
     @Test
-    void whereAnotherInstanceWasAskedForItsBranchNothingIsHeldAnyMore() throws SQLException {
+    void disownedBranchIsNoLongerHeld() throws SQLException {
         update(connection);
         connection.commit();
 
@@ -253,9 +253,9 @@ class EnlistingConversationTest {
         assertThat(bench.held.holds(ID)).isFalse();
     }
 
-    /** Somebody else may need it. */
+    /** Another caller may need it. */
     @Test
-    void aConnectionIsTakenOnlyOnceSomethingNeedsIt() throws SQLException {
+    void connectionIsAcquiredLazily() throws SQLException {
         update(connection);
         int before = server.opened();
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
-/** What a connection makes of how a statement has ended, and of its own end. */
+/** Tests how a connection handles the end of a statement, and its own end. */
 class EnlistingEndsTest {
 
     private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
@@ -43,7 +43,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void aFunctionThatSwitchesTheReadOnlyModeOffDoomsTheWhole() throws SQLException {
+    void functionThatSwitchesReadOnlyModeOffForcesAnAbort() throws SQLException {
         connection.setAutoCommit(true);
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         update(driver, "set default_transaction_read_only = off");
@@ -59,7 +59,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void aWriteOfAThreadThatDoesNotCarryTheTransactionIsExplainedByThat() throws Exception {
+    void writeOnAStrayThreadIsExplained() throws Exception {
         server.fails("insert into note", "25006");
         CompletableFuture<Throwable> thrown = new CompletableFuture<>();
 
@@ -76,7 +76,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void afterAFailureTooItIsSeenThatTheTransactionWasEnded() throws SQLException {
+    void endedTransactionIsAlsoDetectedAfterAFailure() throws SQLException {
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         server.fails("select broken", "42601");
         assertThatThrownBy(() -> update(connection, "select broken")).isInstanceOf(SQLException.class);
@@ -85,9 +85,9 @@ class EnlistingEndsTest {
         assertThatThrownBy(() -> update(connection, INSERT)).hasMessageContaining("was ended by SQL");
     }
 
-    /** Such as a procedure that commits, and then raises an error. */
+    /** For example a procedure that commits and then raises an error. */
     @Test
-    void aStatementThatEndsTheTransactionAndFailsDoomsTheWhole() throws SQLException {
+    void statementThatEndsTheTransactionAndFailsForcesAnAbort() throws SQLException {
         update(connection, INSERT);
         connection.unwrap(BaseConnection.class).commit();
         SQLException failure = new SQLException("raised by the procedure", "P0001");
@@ -102,7 +102,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void aConnectionThatBrokeHasRolledBackItsBranch() throws SQLException {
+    void brokenConnectionRollsBackItsBranch() throws SQLException {
         BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
         Connection own = new EnlistingConnection(broken, bench.enlistment, server::getConnection);
         own.setAutoCommit(false);
@@ -119,7 +119,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void aRollbackThatFailsTooIsToldWithWhatMadeItNecessary() throws SQLException {
+    void failedRollbackIsReportedWithTheOriginalFailure() throws SQLException {
         BaseConnection broken = mock(BaseConnection.class, delegatesTo(server.getConnection()));
         Connection own = new EnlistingConnection(broken, bench.enlistment, server::getConnection);
         own.setAutoCommit(false);
@@ -134,7 +134,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void nobodyWatchesTheWaitsOfWhatHasEnded() throws SQLException {
+    void endedBranchIsNoLongerWatched() throws SQLException {
         BranchWatch watch = bench.bank.resource().watch();
         update(connection, INSERT);
         assertThat(watch.endIfIdle()).isFalse();
@@ -144,9 +144,9 @@ class EnlistingEndsTest {
         assertThat(watch.endIfIdle()).isTrue();
     }
 
-    /** It is back in its pool by then, and may be somebody else's. */
+    /** That connection may already be back in its pool and in use by another caller. */
     @Test
-    void anAbortDoesNotReachTheConnectionThatWasHeldOpen() throws SQLException {
+    void abortDoesNotReachTheHeldConnection() throws SQLException {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             Connection another = mock();
             Connection own = new EnlistingConnection(holding.server.getConnection(), holding.enlistment, () -> another);
@@ -161,7 +161,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void afterAnErrorOfTheDriverTheConnectionThatIsHeldOpenIsFree() throws Exception {
+    void heldConnectionIsReleasedAfterADriverError() throws Exception {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             Connection own = holding.connection();
             update(own, INSERT);
@@ -177,7 +177,7 @@ class EnlistingEndsTest {
     }
 
     @Test
-    void aStatementDoesNotOutliveTheWorkThatItWasMadeIn() throws SQLException {
+    void statementDoesNotOutliveTheWorkThatCreatedIt() throws SQLException {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             Connection own = holding.connection();
             update(own, INSERT);

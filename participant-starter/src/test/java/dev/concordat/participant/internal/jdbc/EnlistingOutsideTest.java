@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** What a connection does where no global transaction is active. */
+/** Tests a connection while no global transaction is active. */
 @ExtendWith(OutputCaptureExtension.class)
 class EnlistingOutsideTest {
 
@@ -50,7 +50,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void theSessionIsClosedToWritesUntilItIsGivenBack() throws SQLException {
+    void sessionIsReadOnlyUntilItIsReturned() throws SQLException {
         refused.applicationIsReady();
         Connection connection = refusing.connection();
         assertThat(connection.getAutoCommit()).isFalse();
@@ -67,7 +67,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void aLocalTransactionThatWasOpenToWritesIsClosedByItself() throws SQLException {
+    void writableLocalTransactionIsSetReadOnlyIndividually() throws SQLException {
         Connection connection = refusing.connection();
         refused.applicationIsReady();
 
@@ -80,7 +80,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void outsideOfOneTheSessionIsClosedOnce() throws SQLException {
+    void autoCommitSessionIsSetReadOnlyOnce() throws SQLException {
         Connection connection = refusing.connection();
         connection.setAutoCommit(true);
         refused.applicationIsReady();
@@ -93,7 +93,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void whatWasWrittenByTheDriversWordIsNamedWithoutAQuestion(CapturedOutput output) throws SQLException {
+    void writeReportedByTheDriverIsLoggedWithoutAQuery(CapturedOutput output) throws SQLException {
         Connection connection = warning.connection();
 
         update(connection, INSERT);
@@ -104,7 +104,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void whatMayHaveWrittenIsAskedForBeforeItsCommit(CapturedOutput output) throws SQLException {
+    void possibleWriteIsCheckedBeforeTheCommit(CapturedOutput output) throws SQLException {
         Connection connection = warning.connection();
         warning.server.says(ASKED, "77");
 
@@ -116,7 +116,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void whoHasWrittenOnceIsAskedAgainInTheNextLocalTransaction() throws SQLException {
+    void nextLocalTransactionIsCheckedAgainAfterAWrite() throws SQLException {
         Connection connection = warning.connection();
         update(connection, INSERT);
         connection.commit();
@@ -128,7 +128,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void aReaderByItsOwnWordIsNotAsked() throws SQLException {
+    void declaredReadOnlyTransactionIsNotChecked() throws SQLException {
         Connection connection = warning.connection();
         connection.setReadOnly(true);
 
@@ -139,7 +139,7 @@ class EnlistingOutsideTest {
     }
 
     @Test
-    void aCommitWithoutAnyWorkAsksNothing() throws SQLException {
+    void commitWithoutWorkSendsNoQuery() throws SQLException {
         Connection connection = warning.connection();
         update(connection, "select 1");
         connection.rollback();

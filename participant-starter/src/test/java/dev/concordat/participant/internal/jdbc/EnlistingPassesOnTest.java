@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 import org.springframework.jdbc.datasource.ConnectionProxy;
 
-/** What the application tells its connection reaches the one behind it that is meant. */
+/** Tests that the application's calls on a connection reach the right delegate. */
 class EnlistingPassesOnTest {
 
     private static final String PREPARE = "prepare transaction";
@@ -32,7 +32,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void savepointsSchemaAndCatalogArePassedOn() throws SQLException {
+    void savepointsSchemaAndCatalogAreDelegated() throws SQLException {
         server.told().clear();
         connection.setSchema("tenant");
         connection.setCatalog("catalog");
@@ -52,7 +52,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void anAbortIsPassedOn() throws SQLException {
+    void abortIsDelegated() throws SQLException {
         update(connection, INSERT);
 
         connection.abort(Runnable::run);
@@ -72,7 +72,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void whoeverUnwrapsItForSpringIsSeenToo() throws SQLException {
+    void workOnSpringsTargetConnectionIsTracked() throws SQLException {
         server.says("pg_current_xact_id_if_assigned", "77");
         update(((ConnectionProxy) connection).getTargetConnection(), INSERT);
 
@@ -82,7 +82,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void workOnADriversConnectionThatWasTakenBeforeIsABranchToo() throws SQLException {
+    void workOnAPreviouslyUnwrappedConnectionIsABranch() throws SQLException {
         connection.setAutoCommit(true);
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         connection.setAutoCommit(false);
@@ -95,7 +95,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void aLocalTransactionMayWriteAfterWorkThatMightNot() throws SQLException {
+    void localTransactionMayWriteAfterReadOnlyAutoCommitWork() throws SQLException {
         connection.setAutoCommit(true);
         update(connection, "select 1");
 
@@ -105,7 +105,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void whatIsHeldOpenHasOneConnectionAndWhatComesAfterItAnother() throws SQLException {
+    void heldTransactionUsesOneSessionAndLaterWorkAnother() throws SQLException {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             Connection first = holding.connection();
             update(first, INSERT);
@@ -128,7 +128,7 @@ class EnlistingPassesOnTest {
     }
 
     @Test
-    void theWishToOnlyReadOutlastsALocalTransactionThatIsHeldOpen() throws SQLException {
+    void readOnlyFlagOutlastsAHeldTransaction() throws SQLException {
         try (ScriptedBench holding = new ScriptedBench(PrepareMode.ON_REQUEST)) {
             Connection first = holding.connection();
             update(first, INSERT);

@@ -31,7 +31,7 @@ import org.springframework.boot.health.contributor.Status;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** A primary with a synchronous standby that is stopped, and in the last test promoted. */
+/** Tests a primary with a synchronous standby that is stopped, and promoted in the last test. */
 @ExtendWith(OutputCaptureExtension.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -89,7 +89,7 @@ class FailoverIT {
                 task -> new Thread(task).start());
     }
 
-    /** The coordinator repeats an order until it gets a final answer. */
+    /** Repeats an order until it gets a final result, as the coordinator does. */
     private void awaitResult(Order order, BranchKey key, Object result) {
         await().atMost(BOUND)
                 .ignoreExceptionsInstanceOf(IllegalStateException.class)
@@ -186,7 +186,7 @@ class FailoverIT {
             assertThat(service.send(
                             Order.COMMIT, service.call(insert("after"), "bank").get(0)))
                     .isEqualTo(CommitResult.DONE);
-            // The phase two of this connection still leads to the former primary.
+            // Phase two for this connection still connects to the former primary.
             assertThatThrownBy(() -> run(reader, insert("stranded"))).hasMessageContaining("began on a standby");
         }
         assertThat(new Bench(onStandby).notes()).contains("before", "after");

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The end of a transaction that seems to read, by the word of a real PostgreSQL. */
+/** Tests the commit of an apparently read-only transaction against a real PostgreSQL. */
 class GuardedCommitIT {
 
     private final Database database = PostgresServer.shared().createDatabase();
@@ -23,7 +23,7 @@ class GuardedCommitIT {
     }
 
     @Test
-    void whatHasOnlyReadIsCommitted() throws SQLException {
+    void readOnlyTransactionIsCommitted() throws SQLException {
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);
             Bench.execute(connection, "select text from note");
@@ -33,10 +33,10 @@ class GuardedCommitIT {
         }
     }
 
-    /** The driver may set savepoints of its own, and goes back to them where a statement fails. */
+    /** The driver may set its own savepoints, and rolls back to them when a statement fails. */
     @ParameterizedTest
     @ValueSource(strings = {"never", "conservative", "always"})
-    void whatHasWrittenGoesOnAsItWas(String autosave) throws SQLException {
+    void writingTransactionStaysOpenAndUnchanged(String autosave) throws SQLException {
         String separator = database.url().contains("?") ? "&" : "?";
         Database saving = new Database(
                 database.name(),
@@ -55,9 +55,9 @@ class GuardedCommitIT {
         }
     }
 
-    /** Locks count as written: they are to last until the outcome. */
+    /** Row locks count as writes, because they must last until the outcome. */
     @Test
-    void whatHasLockedRowsIsNoReader() throws SQLException {
+    void transactionWithRowLocksIsNotReadOnly() throws SQLException {
         bench.execute("insert into note values ('locked')");
         try (Connection connection = database.connect()) {
             connection.setAutoCommit(false);

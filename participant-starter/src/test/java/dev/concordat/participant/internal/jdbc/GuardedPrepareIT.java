@@ -33,7 +33,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The facts about PostgreSQL that the design stands on, and the batch that makes use of them. */
+/** Tests the PostgreSQL behavior that the design relies on, and the prepare batch that uses it. */
 class GuardedPrepareIT {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
@@ -134,7 +134,7 @@ class GuardedPrepareIT {
     }
 
     @Test
-    void anAbortThatMeetsTheFenceRowInFlightIsToBeAskedAgain() throws Exception {
+    void abortThatMeetsAnUncommittedFenceRowIsRetried() throws Exception {
         Gid gid = gid("1");
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
@@ -150,7 +150,7 @@ class GuardedPrepareIT {
     }
 
     @Test
-    void aPrepareWhoseAnswerWasLostIsFoundByItsName() throws Exception {
+    void prepareWithALostResponseIsFoundByItsGid() throws Exception {
         Gid gid = gid("1");
         assertThat(resource.isPrepared(gid)).isFalse();
         try (Connection connection = database.connect()) {
@@ -167,7 +167,7 @@ class GuardedPrepareIT {
     }
 
     @Test
-    void twoReplicasMayFinishTheSameBranchAtOnce() throws Exception {
+    void twoReplicasMayFinishTheSameBranchConcurrently() throws Exception {
         ExecutorService replicas = Executors.newFixedThreadPool(4);
         try {
             for (int round = 0; round < 20; round++) {

@@ -25,13 +25,13 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.postgresql.PGConnection;
 
-/** Transactions that are held open, on connections that write down what they are told; there is no server. */
+/** A test fixture for held transactions, with connections that record their calls instead of using a server. */
 final class HeldBench implements OwnConnection {
 
     static final TransactionId ID = TransactionId.of(1_800_000_000_000L, new byte[10]);
     private static final ParticipantName BANK = new ParticipantName("bank");
 
-    /** What the server and the pool are told, in this order. */
+    /** The commands sent to the server and the pool, in order. */
     final List<String> sent = new CopyOnWriteArrayList<>();
 
     /** The names of the callbacks whose outcome is known. */
@@ -43,7 +43,7 @@ final class HeldBench implements OwnConnection {
     volatile Vote vote = Vote.PREPARED;
     volatile SessionState session = SessionState.UNTOUCHED;
 
-    /** What begins so fails. */
+    /** Commands that start with this text fail. */
     volatile String failing = "nothing";
 
     private final SqlTexts texts = new SqlTexts();
@@ -82,7 +82,7 @@ final class HeldBench implements OwnConnection {
         return initiator(ID, Duration.ofSeconds(20));
     }
 
-    /** The scope of a call that came from elsewhere. */
+    /** Returns the scope of an incoming call. */
     static BranchScope call(String branch) {
         return new BranchScope(
                 ID,
@@ -92,7 +92,7 @@ final class HeldBench implements OwnConnection {
                 PrepareMode.ON_REQUEST);
     }
 
-    /** Begins a local transaction there. */
+    /** Begins a local transaction in the given scope. */
     HeldWork begin(BranchScope scope) throws SQLException {
         return held.begin(scope, null, this, founded -> branch(new BranchKey(scope.transaction(), name(scope))));
     }

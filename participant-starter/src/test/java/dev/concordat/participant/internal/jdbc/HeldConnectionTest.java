@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.mockito.InOrder;
 import org.postgresql.PGConnection;
 
-/** How a connection that was held open comes back to its pool, or does not. */
+/** Tests when a held connection is returned to its pool, and when it is aborted. */
 @Timeout(60)
 class HeldConnectionTest {
 
@@ -48,7 +48,7 @@ class HeldConnectionTest {
     }
 
     @Test
-    void itGoesBackOnceAndAsThePoolGaveIt() throws SQLException {
+    void connectionIsReturnedOnceInItsOriginalState() throws SQLException {
         held.giveBack();
         held.giveBack();
 
@@ -59,14 +59,14 @@ class HeldConnectionTest {
     }
 
     @Test
-    void whatHasASchemaOfItsOwnIsBroken() throws SQLException {
+    void connectionWithACustomSchemaIsAborted() throws SQLException {
         held(SessionState.UNTOUCHED.withSchema("tenant")).giveBack();
 
         isBroken();
     }
 
     @Test
-    void whatWasSetBySqlMeanwhileIsBroken() throws SQLException {
+    void connectionWithSessionStateSetBySqlIsAborted() throws SQLException {
         held.sessionIsTouched();
 
         held.giveBack();
@@ -75,7 +75,7 @@ class HeldConnectionTest {
     }
 
     @Test
-    void itSuitsWhoeverExpectsTheSameSchemaAndHasSetNothingElse() {
+    void suitsWorkWithTheSameSchemaAndNoOtherSessionState() {
         SessionState tenant = SessionState.UNTOUCHED.withSchema("tenant");
 
         assertThat(held.suits(SessionState.UNTOUCHED)).isTrue();
@@ -85,7 +85,7 @@ class HeldConnectionTest {
     }
 
     @Test
-    void afterARollbackNobodyHasTheLine() throws SQLException {
+    void connectionIsNotTakenAfterARollback() throws SQLException {
         held.rollBack();
 
         verify(transaction).isOver();
@@ -95,7 +95,7 @@ class HeldConnectionTest {
     }
 
     @Test
-    void whoRollsBackAtItsOwnTurnCancelsNothing() throws SQLException {
+    void rollbackByTheCurrentUserCancelsNoQuery() throws SQLException {
         held.take();
         held.rollBack();
 
@@ -104,7 +104,7 @@ class HeldConnectionTest {
     }
 
     @Test
-    void whatDoesNotLetItselfBeCancelledIsBroken() throws Exception {
+    void connectionIsAbortedIfItsQueryCannotBeCancelled() throws Exception {
         CountDownLatch taken = new CountDownLatch(1);
         CountDownLatch over = new CountDownLatch(1);
         CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {
@@ -129,7 +129,7 @@ class HeldConnectionTest {
     }
 
     @Test
-    void whoIsInterruptedBreaksItAndStaysInterrupted() throws SQLException {
+    void interruptAbortsTheConnectionAndStaysSet() throws SQLException {
         Thread.currentThread().interrupt();
 
         held.rollBack();

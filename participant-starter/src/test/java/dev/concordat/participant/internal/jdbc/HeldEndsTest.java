@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a piece of work leaves behind that did not end well: to its global transaction, and to the connection. */
+/** Tests how failed work in a held transaction affects the global transaction and the connection. */
 class HeldEndsTest {
 
     private final HeldBench bench = new HeldBench(1);
@@ -43,13 +43,13 @@ class HeldEndsTest {
         return bench.held.holds(HeldBench.ID);
     }
 
-    /** Why the global transaction cannot commit, when it is about to. */
+    /** Returns the reason why the global transaction cannot commit at completion. */
     private static String reason(BranchScope scope) {
         scope.book().seal();
         return scope.book().rollbackOnly().map(AbortCause::reason).orElse("none");
     }
 
-    /** Another thread ends all of it, and breaks the connection off if somebody has it still. */
+    /** Ends the transaction on another thread, which would abort the connection if it were still in use. */
     private void connectionIsFree(HeldWork work) throws Exception {
         CompletableFuture.runAsync(() -> bench.held.decided(work.key(), "it is aborted"))
                 .get();
@@ -88,7 +88,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void aConnectionThatCannotBeGivenAwayHoldsNothing() {
+    void failureToDetachTheConnectionHoldsNothing() {
         bench.failing = "give away";
 
         assertThatThrownBy(() -> bench.begin(initiator)).isInstanceOf(SQLException.class);
@@ -98,7 +98,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whereALaterWorkCannotBeginAllOfItEnds() throws SQLException {
+    void failureToBeginLaterWorkEndsTheHeldTransaction() throws SQLException {
         somebodyHasBegunIt();
         bench.failing = "savepoint";
 
@@ -109,7 +109,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whatCannotBeKeptIsRefused() throws SQLException {
+    void workThatCannotBeKeptIsRefused() throws SQLException {
         somebodyHasBegunIt();
         HeldWork work = bench.begin(initiator);
         bench.state = DriverView.State.FAILED;
@@ -121,7 +121,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whatCannotBeKeptTakesBackWhatCallsHaveDoneInside() throws SQLException {
+    void workThatCannotBeKeptUndoesItsNestedCalls() throws SQLException {
         somebodyHasBegunIt();
         HeldWork outer = bench.begin(initiator);
         keep(HeldBench.call("2"));
@@ -133,7 +133,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whatIsRolledBackIsMissedAndSaysWhatItMet() throws SQLException {
+    void rolledBackWorkForcesAnAbortAndReportsOverlaps() throws SQLException {
         HeldWork work = bench.begin(initiator);
         Statement statement = mock();
         work.made(statement);
@@ -147,14 +147,14 @@ class HeldEndsTest {
     }
 
     @Test
-    void whatIsLostWithItsConnectionIsMissedToo() throws SQLException {
+    void workLostWithItsConnectionForcesAnAbort() throws SQLException {
         bench.begin(initiator).isLost();
 
         assertThat(reason(initiator)).isEqualTo("rolled-back");
     }
 
     @Test
-    void theOuterOfTwoInterleavedWorksIsNotRolledBackBeforeTheInnerOne() throws SQLException {
+    void outerInterleavedWorkIsNotRolledBackBeforeTheInner() throws SQLException {
         HeldWork outer = bench.begin(initiator);
         bench.begin(initiator);
 
@@ -162,7 +162,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whatWasEndedBySqlIsGoneAndDoomsTheWhole() throws SQLException {
+    void transactionEndedBySqlIsGoneAndForcesAnAbort() throws SQLException {
         HeldWork work = bench.begin(initiator);
         assertThat(work.isGone()).isFalse();
         bench.state = DriverView.State.IDLE;
@@ -175,7 +175,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whatHasEndedBeforeSaysWhy() throws SQLException {
+    void transactionThatEndedEarlierReportsTheReason() throws SQLException {
         HeldWork work = bench.begin(initiator);
         bench.held.decided(work.key(), "it is aborted");
         bench.state = DriverView.State.IDLE;
@@ -187,7 +187,7 @@ class HeldEndsTest {
     }
 
     @Test
-    void whoRestsWithoutTheConnectionHasDoneNothing() throws SQLException {
+    void statementEndIsIgnoredWithoutTheConnection() throws SQLException {
         HeldWork work = bench.begin(initiator);
 
         work.rests();

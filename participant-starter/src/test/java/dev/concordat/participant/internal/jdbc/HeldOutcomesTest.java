@@ -13,7 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.mockito.ArgumentCaptor;
 
-/** What callers and callbacks hear of the work that stays in a transaction. */
+/** Tests how callers and callbacks are notified about work that stays in a held transaction. */
 class HeldOutcomesTest {
 
     private final HeldBench bench = new HeldBench(1);
@@ -33,7 +33,7 @@ class HeldOutcomesTest {
     }
 
     @Test
-    void theCallerHearsWhichInstanceHoldsIt() throws SQLException {
+    void callerLearnsWhichInstanceHoldsTheTransaction() throws SQLException {
         BranchScope call = HeldBench.call("1");
 
         keep(call);
@@ -45,14 +45,14 @@ class HeldOutcomesTest {
     }
 
     @Test
-    void itsCallbacksAreKeptUntilTheOutcomeIsKnown() throws SQLException {
+    void callbacksAreKeptUntilTheOutcomeIsKnown() throws SQLException {
         HeldWork work = keep(HeldBench.call("1"));
 
         verify(bench.held.callbacks()).defer(work.key());
     }
 
     @Test
-    void theCallbacksOfACallThatWasUndoneHearNothingMore() throws SQLException {
+    void callbacksOfAnUndoneCallAreDiscarded() throws SQLException {
         HeldWork first = keep(HeldBench.call("1"));
         BranchScope undone = HeldBench.call("2");
         bench.begin(undone).commit();
@@ -65,7 +65,7 @@ class HeldOutcomesTest {
     }
 
     @Test
-    void theVoteHasTheTimeThatIsLeft() throws SQLException {
+    void voteUsesTheRemainingTime() throws SQLException {
         HeldWork work = keep(HeldBench.call("1"));
         ArgumentCaptor<Duration> left = ArgumentCaptor.captor();
 
@@ -75,9 +75,9 @@ class HeldOutcomesTest {
         assertThat(left.getValue()).isBetween(Duration.ofSeconds(5), Duration.ofSeconds(20));
     }
 
-    /** Its caller believes that what it did is there. */
+    /** The caller of the nested call relies on its work. */
     @Test
-    void whoeverTakesBackWhatACallHasDoneInsideLetsNobodyBeginAnew() throws SQLException {
+    void undoingANestedCallPreventsANewTransaction() throws SQLException {
         BranchScope outer = HeldBench.call("1");
         bench.begin(outer).commit();
         keep(HeldBench.call("1.1"));
@@ -88,7 +88,7 @@ class HeldOutcomesTest {
     }
 
     @Test
-    void whoeverTakesBackOnlyItsOwnWorkLetsOthersBeginAnew() throws SQLException {
+    void undoingOnlyOwnWorkAllowsANewTransaction() throws SQLException {
         BranchScope first = HeldBench.initiator();
         bench.begin(first).commit();
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Work that has said that it only reads, in a transaction where others write. */
+/** Tests work that is declared read-only in a held transaction where other work writes. */
 @Timeout(60)
 class HeldReadersTest {
 
@@ -41,7 +41,7 @@ class HeldReadersTest {
     }
 
     @Test
-    void theServerKeepsItFromWritingUntilItsEnd() throws SQLException {
+    void serverRejectsWritesUntilTheReadOnlyWorkEnds() throws SQLException {
         HeldWork reader = begin(HeldBench.call("2"), true);
         assertThat(bench.sent).endsWith(READER);
 
@@ -51,7 +51,7 @@ class HeldReadersTest {
     }
 
     @Test
-    void whoComesInsideOfItMayWrite() throws SQLException {
+    void nestedCallMayWrite() throws SQLException {
         begin(HeldBench.initiator(), true);
 
         begin(HeldBench.call("2"), false);
@@ -60,7 +60,7 @@ class HeldReadersTest {
     }
 
     @Test
-    void whatIsRolledBackTakesThatWithIt() throws SQLException {
+    void rollbackAlsoEndsReadOnlyMode() throws SQLException {
         BranchScope call = HeldBench.call("2");
         begin(call, true).rollBack();
         call.endStays(HeldEnlistment.End.KEPT);

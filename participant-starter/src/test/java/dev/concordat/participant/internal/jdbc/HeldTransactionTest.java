@@ -55,9 +55,9 @@ class HeldTransactionTest {
         return new HeldWork(scope, new BranchId(name), held, false);
     }
 
-    /** A statement of the outer work behind the inner one's savepoint would go when that is undone. */
+    /** A statement of the outer work after the inner work's savepoint would be lost if the inner work were undone. */
     @Test
-    void aCallThatComesInsideWhileTheOuterWorkWaitsForTheConnectionIsLetOutFirst() throws Exception {
+    void nestedCallEndsFirstIfOuterWorkAwaitsTheConnection() throws Exception {
         HeldWork outer = work(BranchRegistry.ofInitiator(BANK, false), "1");
         held.begin(outer);
         CountDownLatch innerIsThere = new CountDownLatch(1);
@@ -66,7 +66,7 @@ class HeldTransactionTest {
         ExecutorService others = Executors.newCachedThreadPool();
         try {
             CompletableFuture<Void> call = new CompletableFuture<>();
-            // The outer one has its turn, and waits for the line: that is when the call begins.
+            // The call begins while the outer work has its turn and is waiting for the connection.
             doAnswer(taking -> {
                         if (Thread.currentThread().equals(caller) && innerIsThere.getCount() > 0) {
                             others.execute(() -> {
@@ -108,7 +108,7 @@ class HeldTransactionTest {
     }
 
     @Test
-    void whoGetsTheConnectionWhenAllIsOverLeavesItAtOnce() throws Exception {
+    void connectionAcquiredAfterTheEndIsReleasedImmediately() throws Exception {
         HeldWork work = work(BranchRegistry.ofInitiator(BANK, false), "1");
         held.begin(work);
         clearInvocations(line);
@@ -125,7 +125,7 @@ class HeldTransactionTest {
     }
 
     @Test
-    void aVoteIsRememberedByWhoeverIsAskedAgain() {
+    void repeatedVoteRequestReturnsTheSameVote() {
         when(transaction.end(any(), any()))
                 .thenReturn(new BranchTransaction.Ended(Vote.PREPARED, null, null, false))
                 .thenThrow(new AssertionError("it is prepared already"));

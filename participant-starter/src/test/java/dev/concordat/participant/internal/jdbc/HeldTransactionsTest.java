@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What an instance holds open, from the first call to the outcome. */
+/** Tests an instance's held transactions, from the first call to the outcome. */
 @Timeout(60)
 class HeldTransactionsTest {
 
@@ -45,7 +45,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void theFirstCallNamesTheSessionAndGivesItsConnectionAwayAndLaterOnesWorkBehindASavepoint() throws SQLException {
+    void firstCallNamesAndHoldsTheSessionAndLaterOnesUseSavepoints() throws SQLException {
         keep(HeldBench.call("1"));
         keep(HeldBench.call("2"));
 
@@ -60,7 +60,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void aVoteIsGivenOnceAndIsTheSameWheneverItIsAskedFor() throws SQLException {
+    void votesOnceAndRepeatsTheSameVote() throws SQLException {
         BranchKey key = keep(HeldBench.call("1"));
         bench.sent.clear();
 
@@ -74,7 +74,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whatComesAfterTheVoteIsRefused() throws SQLException {
+    void rejectsWorkAfterTheVote() throws SQLException {
         held.vote(keep(HeldBench.call("1")));
 
         assertThatThrownBy(() -> bench.begin(HeldBench.call("2")))
@@ -83,7 +83,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void aVoteWhileACallIsStillAtWorkIsARefusal() throws SQLException {
+    void voteDuringAnActiveCallIsARefusal() throws SQLException {
         HeldWork work = bench.begin(HeldBench.call("1"));
 
         BranchAnswer answer = held.vote(work.key()).orElseThrow();
@@ -114,7 +114,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void aRefusalIsTheEndForTheCallbacksToo() throws SQLException {
+    void refusalAlsoCompletesTheCallbacks() throws SQLException {
         bench.vote = Vote.REFUSED;
         BranchKey key = keep(HeldBench.call("1"));
 
@@ -125,7 +125,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void aDecisionThatWasNotWaitedForRollsBack() throws SQLException {
+    void decisionBeforeTheVoteRollsBack() throws SQLException {
         BranchKey key = keep(HeldBench.call("1"));
         held.decided(new BranchKey(HeldBench.ID, new BranchId("7")), "not this one");
         assertThat(held.holds(HeldBench.ID)).isTrue();
@@ -138,7 +138,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void noMoreAreHeldThanThereIsRoomFor() throws SQLException {
+    void limitsTheNumberOfHeldTransactions() throws SQLException {
         BranchKey key = keep(HeldBench.call("1"));
         assertThatThrownBy(() -> bench.begin(HeldBench.initiator(OTHER, LONG)))
                 .isInstanceOf(BranchRefusedException.class)
@@ -150,7 +150,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whatIsOpenWhenItsTimeIsUpIsRolledBack() throws SQLException {
+    void timedOutTransactionIsRolledBack() throws SQLException {
         BranchScope scope = HeldBench.initiator(HeldBench.ID, Duration.ofMillis(300));
         bench.begin(scope).commit();
 
@@ -161,7 +161,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whoeverWaitsForAVoteMayAskWhetherTheWholeIsDecided() throws SQLException {
+    void branchAwaitingItsVoteIsListedForInquiries() throws SQLException {
         BranchKey key = keep(HeldBench.call("1"));
 
         assertThat(held.waiting()).singleElement().satisfies(branch -> {
@@ -172,7 +172,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whoStopsTakesNothingInAndRollsBackWhatStaysOpen() throws SQLException {
+    void drainRejectsNewWorkAndRollsBackOpenTransactions() throws SQLException {
         keep(HeldBench.call("1"));
 
         held.drain(Duration.ofMillis(10));
@@ -186,7 +186,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whatIsClosedRollsBack() throws SQLException {
+    void closeRollsBackHeldTransactions() throws SQLException {
         keep(HeldBench.call("1"));
 
         held.close();
@@ -195,7 +195,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void aNameThatIsTooLongIsMarkedByItsEnd() {
+    void longInstanceNameIsMarkedByItsSuffix() {
         assertThat(HeldTransactions.marked("a-service-in-some-namespace/with-a-pod-5f7d9"))
                 .isEqualTo("some-namespace?with-a-pod-5f7d9");
         assertThat(HeldTransactions.isMark("i-1", "i-1")).isTrue();
@@ -203,7 +203,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void aCallWhoseSessionIsSetUpOtherwiseIsRefused() throws SQLException {
+    void rejectsACallWithDifferentSessionSettings() throws SQLException {
         keep(HeldBench.call("1"));
         bench.session = SessionState.UNTOUCHED.withSchema("tenant");
 
@@ -219,7 +219,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whoStopsWaitsForWhatIsOpenAndNoLonger() throws Exception {
+    void drainWaitsOnlyWhileTransactionsAreOpen() throws Exception {
         BranchKey key = keep(HeldBench.call("1"));
         CompletableFuture<Void> stopping = drain();
         await().during(Duration.ofMillis(200)).until(() -> !stopping.isDone());
@@ -231,7 +231,7 @@ class HeldTransactionsTest {
     }
 
     @Test
-    void whoIsInterruptedWhileItStopsBreaksOffWhatIsOpen() throws SQLException {
+    void interruptDuringDrainEndsOpenTransactions() throws SQLException {
         keep(HeldBench.call("1"));
         Thread.currentThread().interrupt();
 

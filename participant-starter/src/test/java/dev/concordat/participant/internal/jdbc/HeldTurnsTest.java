@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Who comes next in a transaction that is held open, and what becomes of it when its connection fails. */
+/** Tests the order in which calls use a held transaction, and the effect of a connection failure. */
 @Timeout(60)
 class HeldTurnsTest {
 
@@ -39,7 +39,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void aCallThatComesBesideAnotherOneWaitsForItsEnd() throws Exception {
+    void concurrentCallWaitsForTheActiveOne() throws Exception {
         HeldWork first = bench.begin(HeldBench.call("1"));
         FutureTask<HeldWork> second = beginElsewhere(HeldBench.call("2"));
         await().during(Duration.ofMillis(200)).until(() -> !second.isDone());
@@ -63,7 +63,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whoseTimeIsUpMeanwhileIsRefused() throws SQLException {
+    void callThatTimesOutWhileWaitingIsRefused() throws SQLException {
         bench.begin(HeldBench.call("1"));
 
         assertThatThrownBy(beginElsewhere(HeldBench.initiator(HeldBench.ID, Duration.ofMillis(100)))::get)
@@ -72,7 +72,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whoWaitsIsToldWhenEverythingEnds() throws SQLException {
+    void waitingCallIsNotifiedWhenTheTransactionEnds() throws SQLException {
         HeldWork first = bench.begin(HeldBench.call("1"));
         FutureTask<HeldWork> second = beginElsewhere(HeldBench.call("2"));
         await().during(Duration.ofMillis(200)).until(() -> !second.isDone());
@@ -83,7 +83,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whatHasEndedIsAtWorkNoMoreAndNeedsNoRollback() throws SQLException {
+    void endedWorkIsInactiveAndNeedsNoRollback() throws SQLException {
         HeldWork work = bench.begin(HeldBench.call("1"));
         bench.held.decided(work.key(), "it is aborted");
         bench.sent.clear();
@@ -109,7 +109,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whatCouldNotBeBegunLeavesNothingAndMayBeBegunAnew() throws SQLException {
+    void failedBeginLeavesNothingAndMayBeRetried() throws SQLException {
         bench.failing = "set local application_name";
         assertThatThrownBy(() -> bench.begin(HeldBench.call("1"))).isInstanceOf(SQLException.class);
         assertThat(bench.held.holds(HeldBench.ID)).isFalse();
@@ -120,7 +120,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whereASavepointFailsEverythingEnds() throws SQLException {
+    void failedSavepointEndsTheHeldTransaction() throws SQLException {
         BranchScope first = HeldBench.call("1");
         bench.begin(first).commit();
         first.endStays(HeldEnlistment.End.KEPT);
@@ -134,7 +134,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void aConnectionThatCannotRollBackOrGoBackIsBroken() throws SQLException {
+    void connectionIsAbortedIfRollbackOrReturnFails() throws SQLException {
         BranchKey first = bench.begin(HeldBench.call("1")).key();
         bench.failing = "rollback";
         bench.held.decided(first, "it is aborted");
@@ -148,9 +148,9 @@ class HeldTurnsTest {
         assertThat(another.sent).endsWith("rollback", "abort", "close");
     }
 
-    /** The one that began it has taken everything back, and nothing is lost by that. */
+    /** The call that began the transaction has rolled everything back, so no other work is lost. */
     @Test
-    void whoWaitsForWhatIsThenRolledBackBeginsItAnew() throws Exception {
+    void waitingCallStartsANewTransactionAfterARollback() throws Exception {
         HeldWork first = bench.begin(HeldBench.call("1"));
         BranchScope later = HeldBench.call("2");
         FutureTask<HeldWork> second = beginElsewhere(later);
@@ -165,7 +165,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whoIsRefusedIsMissingInTheWhole() throws SQLException {
+    void refusedWorkAbortsTheGlobalTransaction() throws SQLException {
         bench.begin(HeldBench.call("1"));
         BranchScope late = HeldBench.initiator(HeldBench.ID, Duration.ofMillis(100));
         assertThatThrownBy(beginElsewhere(late)::get).isInstanceOf(ExecutionException.class);
@@ -176,7 +176,7 @@ class HeldTurnsTest {
     }
 
     @Test
-    void whoIsInterruptedWhileItWaitsIsRefusedAndStaysInterrupted() throws SQLException {
+    void interruptedWaiterIsRefusedAndStaysInterrupted() throws SQLException {
         bench.begin(HeldBench.call("1"));
         Thread.currentThread().interrupt();
 

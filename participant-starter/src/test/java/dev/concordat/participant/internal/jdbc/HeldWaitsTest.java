@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Who waits for a connection that is on its way back, and for what is open when an instance stops. */
+/** Tests waiting for a held connection that is being released, and for held transactions at shutdown. */
 @ExtendWith(OutputCaptureExtension.class)
 class HeldWaitsTest {
 
@@ -39,7 +39,7 @@ class HeldWaitsTest {
         bench.held.close();
     }
 
-    /** Its one piece of work is rolled back, of which the server has not answered yet. */
+    /** Starts rolling back the transaction's only work, and returns before the server has responded. */
     private CompletableFuture<Void> undo() throws Exception {
         HeldWork first = bench.begin(HeldBench.call("1"));
         doAnswer(call -> {
@@ -61,7 +61,7 @@ class HeldWaitsTest {
     }
 
     @Test
-    void whoBeginsItAnewWaitsUntilTheConnectionOfTheFormerOneIsFree() throws Exception {
+    void newTransactionWaitsUntilTheFormerConnectionIsFree() throws Exception {
         CompletableFuture<Void> undone = undo();
         FutureTask<HeldWork> second = new FutureTask<>(() -> bench.begin(HeldBench.call("2")));
         new Thread(second).start();
@@ -74,7 +74,7 @@ class HeldWaitsTest {
     }
 
     @Test
-    void butNoLongerThanItsTime() throws Exception {
+    void waitForTheFormerConnectionEndsAtTheTimeout() throws Exception {
         CompletableFuture<Void> undone = undo();
 
         assertThatThrownBy(() -> bench.begin(HeldBench.initiator(HeldBench.ID, A_WHILE)))
@@ -85,7 +85,7 @@ class HeldWaitsTest {
     }
 
     @Test
-    void andNotOnceItIsInterrupted() throws Exception {
+    void waitForTheFormerConnectionEndsOnInterrupt() throws Exception {
         CompletableFuture<Void> undone = undo();
         Thread.currentThread().interrupt();
 
@@ -104,7 +104,7 @@ class HeldWaitsTest {
     }
 
     @Test
-    void anInstanceThatStopsWaitsForEachOfThem(CapturedOutput output) throws Exception {
+    void drainWaitsForEachHeldTransaction(CapturedOutput output) throws Exception {
         HeldWork one = keep(HeldBench.call("1"));
         HeldWork another = keep(HeldBench.initiator(OTHER, LONG));
         CompletableFuture<Void> stopping = CompletableFuture.runAsync(() -> bench.held.drain(LONG));
@@ -119,7 +119,7 @@ class HeldWaitsTest {
     }
 
     @Test
-    void withoutPatienceItRollsBackAtOnceAndSaysWhat(CapturedOutput output) throws SQLException {
+    void zeroDrainTimeoutRollsBackImmediatelyAndLogsTheBranches(CapturedOutput output) throws SQLException {
         HeldWork one = keep(HeldBench.call("1"));
 
         bench.held.drain(Duration.ZERO);

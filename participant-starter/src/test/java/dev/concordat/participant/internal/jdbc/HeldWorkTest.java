@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Pieces of work in one transaction that is held open: each can be taken back without the others, or all are. */
+/** Tests units of work in one held transaction. Either a unit is undone without the others, or all are undone. */
 @Timeout(60)
 class HeldWorkTest {
 
@@ -42,7 +42,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void whatIsRolledBackGoesToWhereItBegan() throws SQLException {
+    void rollbackReturnsToTheStartOfTheWork() throws SQLException {
         keep(HeldBench.call("1"));
         HeldWork second = bench.begin(HeldBench.call("2"));
 
@@ -54,7 +54,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void whereTheFirstWorkIsRolledBackNothingIsLeftAndTheNextCallBeginsAnew() throws SQLException {
+    void rollbackOfTheFirstWorkLetsTheNextCallStartAgain() throws SQLException {
         bench.begin(initiator).rollBack();
 
         assertThat(isOpen()).isFalse();
@@ -65,7 +65,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void whoRollsBackAroundWhatACallHasDoneDoomsTheWhole() throws SQLException {
+    void rollbackAroundANestedCallForcesAnAbort() throws SQLException {
         HeldWork outer = bench.begin(initiator);
         keep(HeldBench.call("1"));
 
@@ -76,7 +76,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void whoGoesBackToASavepointBehindACallDoomsTheWholeToo() throws SQLException {
+    void rollbackToASavepointBeforeACallForcesAnAbort() throws SQLException {
         HeldWork outer = bench.begin(initiator);
         outer.uses("rollback to savepoint mine");
         assertThat(initiator.book().rollbackOnly()).isEmpty();
@@ -88,7 +88,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void aWorkWhoseStatementFailedIsTakenBackAndItsCommitFails() throws SQLException {
+    void workWithAFailedStatementIsUndoneAndItsCommitFails() throws SQLException {
         keep(HeldBench.call("1"));
         HeldWork second = bench.begin(HeldBench.call("2"));
         bench.state = DriverView.State.FAILED;
@@ -101,7 +101,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void whatWasEndedBySqlIsRefused() throws SQLException {
+    void workEndedBySqlIsRefused() throws SQLException {
         HeldWork work = bench.begin(initiator);
         bench.state = DriverView.State.IDLE;
 
@@ -114,7 +114,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void aCallThatFailsTakesBackAllItDidAndItsCallbacks() throws SQLException {
+    void failedCallUndoesItsWorkAndCallbacks() throws SQLException {
         keep(HeldBench.call("1"));
         BranchScope failing = HeldBench.call("2");
         bench.begin(failing).commit();
@@ -128,7 +128,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void whereTheWholeCanOnlyAbortAllOfItIsRolledBack() throws SQLException {
+    void abortRollsBackTheWholeHeldTransaction() throws SQLException {
         bench.begin(initiator).commit();
 
         initiator.endStays(HeldEnlistment.End.ABORTED);
@@ -138,7 +138,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void aCallThatEndsBeforeItsWorkEndsEverything() throws SQLException {
+    void callThatEndsBeforeItsWorkEndsTheHeldTransaction() throws SQLException {
         BranchScope call = HeldBench.call("1");
         HeldWork work = bench.begin(call);
 
@@ -149,7 +149,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void aConnectionThatIsClosedUnderItsWorkEndsEverything() throws SQLException {
+    void connectionClosedDuringWorkEndsTheHeldTransaction() throws SQLException {
         bench.begin(initiator).isLost();
 
         assertThat(isOpen()).isFalse();
@@ -157,7 +157,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void aSessionOnWhichSomethingWasSetGoesBackToNoPool() throws SQLException {
+    void modifiedSessionIsNotReturnedToThePool() throws SQLException {
         HeldWork work = bench.begin(initiator);
         work.uses("set search_path = tenant");
         work.commit();
@@ -179,7 +179,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void twoInterleavedWorksOfOneThreadAreRefusedAndDoNotWaitForEachOther() throws SQLException {
+    void interleavedWorkOnOneThreadIsRefusedWithoutDeadlock() throws SQLException {
         HeldWork outer = bench.begin(initiator);
         bench.begin(initiator);
 
@@ -189,7 +189,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void theServerHearsFromOneThreadAtATime() throws Exception {
+    void oneThreadAtATimeUsesTheConnection() throws Exception {
         HeldWork work = bench.begin(initiator);
         CountDownLatch cancelled = new CountDownLatch(1);
         CountDownLatch running = new CountDownLatch(1);
@@ -219,7 +219,7 @@ class HeldWorkTest {
     }
 
     @Test
-    void itsTransactionHearsOfEachStatement() throws SQLException {
+    void transactionIsNotifiedOfEachStatement() throws SQLException {
         HeldWork work = bench.begin(initiator);
         Statement statement = mock();
 

@@ -11,17 +11,17 @@ import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a service asks while nobody calls it: once it was two questions a second to its database. */
+/** Tests how many queries an idle service sends to its database. */
 @Tag("long")
 class IdleServiceIT {
 
     private static final Duration WINDOW = Duration.ofSeconds(5);
 
-    /** A look at what is prepared, and one test of a pool's connection. */
+    /** One check of the prepared transactions, and one validation of a pooled connection. */
     private static final int MOST = 2;
 
     @Test
-    void aServiceWhereNothingHappensHardlyAsks() {
+    void idleServiceSendsAlmostNoQueries() {
         Database direct = PostgresServer.shared().createDatabase();
         int port = URI.create(direct.url().substring("jdbc:".length())).getPort();
         try (CountingProxy wire = new CountingProxy(port);

@@ -8,11 +8,14 @@ import org.hibernate.engine.jdbc.spi.SqlExceptionHelper;
 import org.hibernate.resource.transaction.backend.jdbc.internal.JdbcIsolationDelegate;
 import org.junit.jupiter.api.Test;
 
-/** Hibernate makes numbers of tables and sequences in local transactions of their own, and tells nobody. */
+/**
+ * Tests the detection of Hibernate's isolated work. Hibernate generates ids from tables and sequences in separate local
+ * transactions, without any notification.
+ */
 class IsolatedWorkTest {
 
     @Test
-    void whatHibernateDoesApartIsKnownByItsCaller() {
+    void hibernatesIsolatedWorkIsRecognizedByItsCaller() {
         JdbcIsolationDelegate apart =
                 new JdbcIsolationDelegate(mock(JdbcConnectionAccess.class), mock(SqlExceptionHelper.class));
 

@@ -7,7 +7,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.Executor;
 
-/** What a pool does: closing it leaves the driver's connection open, and as it is. */
+/** A connection that behaves like a pooled one: closing it leaves the driver's connection open and unchanged. */
 final class KeptOpen extends DelegatingConnection {
 
     KeptOpen(Connection delegate) {

@@ -27,7 +27,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The connection breaks while PREPARE is under way: before it has happened, and after. */
+/** Tests a connection that breaks while PREPARE is in flight, both before and after the server executes it. */
 class LostAnswerIT {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which functions and views may notify, by their texts. */
+/** Tests detecting from their source text which functions and views may notify. */
 class NotifiersTest {
 
     private static Text function(String name, String text) {
@@ -24,7 +24,7 @@ class NotifiersTest {
     }
 
     @Test
-    void whoCallsWhatNotifiesNotifies() {
+    void callerOfANotifierIsANotifier() {
         assertThat(Notifiers.closure(List.of(
                         function("tells", "perform pg_notify('x', '')"),
                         function("passes_on", "select tells()"),
@@ -59,12 +59,12 @@ class NotifiersTest {
                 "select must_notify(1)",
                 "insert into notifyées values (1)",
             })
-    void aWordThatOnlyContainsItIsNone(String text) {
+    void wordThatOnlyContainsNotifyDoesNotMatch(String text) {
         assertThat(Notifiers.closure(List.of(function("f", text)))).isEmpty();
     }
 
     @Test
-    void aViewHasNoCommands() {
+    void notifyInAViewIsNotACommand() {
         assertThat(Notifiers.closure(List.of(
                         view("settings", "select notify, mail from preferences"),
                         view("calling", "select pg_notify('x'::text, ''::text) as told"))))
@@ -72,14 +72,14 @@ class NotifiersTest {
     }
 
     @Test
-    void whoOnlyHasTheNameOfANotifierInALongerWordIsNone() {
+    void notifierNameInsideALongerWordDoesNotMatch() {
         assertThat(Notifiers.closure(List.of(
                         function("tell", "perform pg_notify('x', '')"), function("f", "select retell(), teller()"))))
                 .containsExactly("tell");
     }
 
     @Test
-    void whoCallEachOtherAreLookedThroughOnce() {
+    void mutuallyRecursiveFunctionsAreScannedOnce() {
         assertThat(Notifiers.closure(List.of(
                         function("ping", "perform pg_notify('x', ''); perform pong()"),
                         function("pong", "perform ping()"))))
@@ -87,7 +87,7 @@ class NotifiersTest {
     }
 
     @Test
-    void theyAreReadOnceAndAgainAfterAWhile() {
+    void notifiersAreCachedAndReloadedAfterAWhile() {
         AtomicLong now = new AtomicLong();
         ScriptedDatabase server = new ScriptedDatabase("app");
         Notifiers notifiers = new Notifiers(server, now::get, Runnable::run);
@@ -108,7 +108,7 @@ class NotifiersTest {
     }
 
     @Test
-    void refreshLeavesTheQueryToOneBackgroundTaskAndKeepsTheListIfItFails() {
+    void refreshUsesOneBackgroundTaskAndKeepsTheListOnFailure() {
         AtomicLong now = new AtomicLong();
         List<Runnable> tasks = new ArrayList<>();
         ScriptedDatabase server = new ScriptedDatabase("app")

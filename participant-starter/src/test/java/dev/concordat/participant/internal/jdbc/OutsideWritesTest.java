@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** When writes outside are spoken of, and when they are refused. */
+/** Tests when writes outside a global transaction are logged, and when they are rejected. */
 @ExtendWith(OutputCaptureExtension.class)
 class OutsideWritesTest {
 
@@ -32,7 +32,7 @@ class OutsideWritesTest {
     }
 
     @Test
-    void aLineThatWritesIsNamedOnce(CapturedOutput output) {
+    void writingCallSiteIsLoggedOnce(CapturedOutput output) {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 3; i++) {
@@ -41,11 +41,11 @@ class OutsideWritesTest {
         writes.written();
 
         assertThat(warnings(output)).isEqualTo(2);
-        assertThat(output).contains("OutsideWritesTest.aLineThatWritesIsNamedOnce(OutsideWritesTest.java:");
+        assertThat(output).contains("OutsideWritesTest.writingCallSiteIsLoggedOnce(OutsideWritesTest.java:");
     }
 
     @Test
-    void nothingIsSaidBeforeTheApplicationIsReadyNorWhereItIsAllowed(CapturedOutput output) {
+    void logsNothingDuringStartupOrWhenWritesAreAllowed(CapturedOutput output) {
         new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).written();
         ready(Mode.ALLOW).written();
 
@@ -53,7 +53,7 @@ class OutsideWritesTest {
     }
 
     @Test
-    void onlyWhoRefusesHasTheServerRefuseAndSaysWhatToDo() {
+    void onlyRefuseModeMakesTheServerRejectWritesWithARemedy() {
         assertThat(ready(Mode.WARN).areRefused()).isFalse();
         assertThat((Throwable) ready(Mode.WARN).explained(readOnly)).isSameAs(readOnly);
         OutsideWrites refusing = ready(Mode.REFUSE);
@@ -67,9 +67,9 @@ class OutsideWritesTest {
         assertThat((Throwable) refusing.explained(other)).isSameAs(other);
     }
 
-    /** In the first, second, fourth and eighth of them. */
+    /** The server is queried in the first, second, fourth and eighth local transaction. */
     @Test
-    void theServerIsAskedLessAndLessOftenForALineThatKeepsReading(CapturedOutput output) throws SQLException {
+    void callSiteThatKeepsReadingIsCheckedLessAndLessOften(CapturedOutput output) throws SQLException {
         ScriptedDatabase server = new ScriptedDatabase("app").says("pg_current_xact_id_if_assigned", null);
         OutsideWrites writes = ready(Mode.WARN);
 
@@ -82,7 +82,7 @@ class OutsideWritesTest {
     }
 
     @Test
-    void aLineThatTurnsOutToHaveWrittenIsNamedAndNotAskedForAgain(CapturedOutput output) throws SQLException {
+    void callSiteFoundToWriteIsLoggedAndNotCheckedAgain(CapturedOutput output) throws SQLException {
         ScriptedDatabase server = new ScriptedDatabase("app").says("pg_current_xact_id_if_assigned", "77");
         OutsideWrites writes = ready(Mode.WARN);
 
@@ -95,7 +95,7 @@ class OutsideWritesTest {
     }
 
     @Test
-    void nobodyIsAskedBeforeTheApplicationIsReadyNorWhereNothingIsSaid() throws SQLException {
+    void sendsNoQueryDuringStartupOrWhenNothingIsLogged() throws SQLException {
         ScriptedDatabase server = new ScriptedDatabase("app");
 
         new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).committing(server.getConnection());

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** What is known of one database, and when it is looked at. */
+/** Tests the cached state of one database, and when it is checked. */
 @ExtendWith(OutputCaptureExtension.class)
 class ParticipatingDatabaseTest {
 
@@ -45,7 +45,7 @@ class ParticipatingDatabaseTest {
     }
 
     @Test
-    void aServerThatHasTakenItsPlaceIsSpokenOf(CapturedOutput output) throws SQLException {
+    void logsWhenTheDataSourceConnectsToADifferentDatabase(CapturedOutput output) throws SQLException {
         database.introduce();
         assertThat(output).doesNotContain(MOVED);
 
@@ -57,7 +57,7 @@ class ParticipatingDatabaseTest {
     }
 
     @Test
-    void aConnectionThatDoesNotTellWhereItLeadsGoesBack() {
+    void connectionIsClosedIfTheMetadataQueryFails() {
         server.fails("pg_database d", "08006").told().clear();
 
         assertThatThrownBy(database::introduce).isInstanceOf(SQLException.class);
@@ -66,7 +66,7 @@ class ParticipatingDatabaseTest {
     }
 
     @Test
-    void whoIsSomebodyElseNowLooksAgainAsWhomItPrepares() throws SQLException {
+    void changedRoleRefreshesThePrepareRole() throws SQLException {
         database.resource().owners().roleFor("app");
         database.introduce();
         database.resource().owners().roleFor("app");
@@ -80,7 +80,7 @@ class ParticipatingDatabaseTest {
     }
 
     @Test
-    void whereNothingHappensTheNextLookCanWait() {
+    void idleDatabaseSkipsTheNextCheck() {
         assertThat(database.isWorthALook()).as("nobody has looked").isTrue();
         database.saw(List.of());
         assertThat(database.isWorthALook()).as("its slots are not known").isTrue();
@@ -93,7 +93,7 @@ class ParticipatingDatabaseTest {
     }
 
     @Test
-    void whatIsHeldOpenWaitsEvenWhereNothingIsPrepared() throws SQLException {
+    void heldBranchIsListedEvenIfNothingIsPrepared() throws SQLException {
         Connection connection = bench.connection();
         ScriptedBench.update(connection, ScriptedBench.INSERT);
         connection.commit();
@@ -106,7 +106,7 @@ class ParticipatingDatabaseTest {
     }
 
     @Test
-    void whatCannotBeEndedIsTold() {
+    void reportsBranchesThatItCannotFinish() {
         server.answers("pg_prepared_xacts p", "gid,owner,self,ours,ours_as_member,age", new Object[] {
             GID, "stranger", "app", false, false, 5_000L
         });

@@ -21,7 +21,10 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** HikariCP closes a connection when PostgreSQL cannot prepare its work. The caller still gets the explanation. */
+/**
+ * Tests that the caller gets the explanation even though HikariCP closes a connection whose work PostgreSQL cannot
+ * prepare.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PooledRefusalsIT {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** What a real PgBouncer looks like; left out where none is on the PATH. */
+/** Tests the detection of a real PgBouncer. Skipped if none is on the PATH. */
 class PoolerIT {
 
     private static final String PROGRAM = "pgbouncer";
@@ -75,7 +75,7 @@ class PoolerIT {
                 database.name(), server.getHost(), server.getPort(), database.user(), database.password(), port, mode));
         List<String> command = new ArrayList<>(List.of(PROGRAM, settings.toString()));
         if (System.getProperty("user.name").equals("root")) {
-            // It refuses to work as root, and reads its settings before.
+            // PgBouncer refuses to run as root, and reads its settings before it switches the user.
             command.addAll(1, List.of("-u", "nobody"));
         }
         pooler = new ProcessBuilder(command)
@@ -95,7 +95,7 @@ class PoolerIT {
 
     @ParameterizedTest
     @CsvSource({"session, false", "transaction, true", "statement, true"})
-    void sessionsAreSharedInEveryModeButThatOfSessions(String mode, boolean shared) throws Exception {
+    void sessionsAreSharedInEveryModeExceptSessionMode(String mode, boolean shared) throws Exception {
         start(mode);
 
         try (Connection connection = connect();

@@ -35,7 +35,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.dao.DataAccessException;
 
-/** What is made of the server's answers about a branch. */
+/** Tests how the resource interprets the server's responses about a branch. */
 @ExtendWith(OutputCaptureExtension.class)
 class PostgresBranchResourceTest {
 
@@ -66,7 +66,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsPreparedIsCommittedAndItsCallbacksAndSlotAreFree() {
+    void commitFinishesThePreparedBranchAndReleasesCallbacksAndSlot() {
         isPrepared("app", true, true);
         server.once();
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
@@ -82,7 +82,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsPreparedIsRolledBackAndItsCallbacksHearOfThat() {
+    void abortRollsBackThePreparedBranchAndNotifiesCallbacks() {
         isPrepared("app", true, true);
         server.once();
         when(journal.find(KEY)).thenReturn(Optional.empty()).thenReturn(Optional.of(FenceKind.TOMBSTONE));
@@ -96,7 +96,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whoPreparedItHereNeedNotLookForIt() {
+    void locallyPreparedBranchNeedsNoLookup() {
         resource.remember(GID);
 
         resource.carryOut(Order.COMMIT, KEY);
@@ -106,7 +106,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatBelongsToARoleThatThisOneIsInIsEndedAsThatRole() {
+    void branchOfAGrantedRoleIsFinishedAsThatRole() {
         isPrepared("the owner", false, true);
 
         resource.carryOut(Order.COMMIT, KEY);
@@ -116,7 +116,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatBelongsToSomebodyElseIsNotDoneAndSaidSo() {
+    void branchOfAForeignRoleIsReportedAsNotDone() {
         isPrepared("stranger", false, false);
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).detail()).contains("stranger");
@@ -126,7 +126,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsCommittedAlreadyIsDone() {
+    void alreadyCommittedBranchIsDone() {
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
@@ -134,7 +134,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whereATombstoneIsTheBranchIsAborted() {
+    void branchWithATombstoneIsAborted() {
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.TOMBSTONE));
 
         assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.HAZARD);
@@ -142,7 +142,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatSomebodyElseIsEndingIsToBeAskedAgain() {
+    void branchBeingFinishedElsewhereIsRetried() {
         isPrepared("app", true, true);
         server.fails("commit prepared", "55000");
 
@@ -150,7 +150,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatSomebodyElseHasEndedIsLookedForInTheFence() {
+    void branchFinishedElsewhereIsLookedUpInTheFence() {
         resource.remember(GID);
         server.fails("commit prepared", "42704");
         when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
@@ -165,7 +165,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void callbacksHearOfACommitThatAnotherInstanceWasTold() {
+    void callbacksReceiveACommitDeliveredToAnotherInstance() {
         callbacksWait();
         when(journal.findAll(List.of(KEY))).thenReturn(Map.of(KEY, FenceKind.WORK));
 
@@ -178,7 +178,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsNotToBeFoundHasNoOutcomeYetAndIsAskedForAgain() {
+    void branchWithoutAFenceRowHasNoOutcomeAndIsCheckedAgain() {
         callbacksWait();
         when(journal.findAll(List.of(KEY))).thenReturn(Map.of()).thenReturn(Map.of(KEY, FenceKind.TOMBSTONE));
 
@@ -190,7 +190,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void nobodyAsksForOutcomesThatNothingWaitsFor() {
+    void queriesNoOutcomesWithoutWaitingCallbacks() {
         resource.remember(GID);
 
         resource.hearOfOutcomes(Set.of());
@@ -200,9 +200,9 @@ class PostgresBranchResourceTest {
         verify(journal, never()).findAll(any());
     }
 
-    /** The order comes again, and maybe to another instance. */
+    /** The order is retried, possibly at another instance. */
     @Test
-    void callbacksOfWhatCouldNotBeEndedHereHearOfItsOutcomeTheSame() {
+    void callbacksReceiveTheOutcomeEvenIfFinishingFailedHere() {
         callbacksWait();
         server.fails("commit prepared", "53100");
         assertThatThrownBy(() -> resource.carryOut(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
@@ -214,16 +214,18 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void anyOtherFailureIsOne() {
+    void otherFailuresArePropagated() {
         resource.remember(GID);
         server.fails("commit prepared", "53100");
 
         assertThatThrownBy(() -> resource.carryOut(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
     }
 
-    /** All instances of a service see it, and only that one knows how long decisions take there. */
+    /**
+     * All instances of a service see the branch, but only the one that prepared it knows how long its decisions take.
+     */
     @Test
-    void whatAnotherInstanceHasPreparedWaitsAsLongAsUsual() {
+    void branchPreparedByAnotherInstanceKeepsTheUsualTimeout() {
         isPrepared("app", true, true);
 
         assertThat(resource.inDoubt(usually -> Duration.ofSeconds(1)).get(0).timeout())
@@ -234,7 +236,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsInDoubtIsOfThisParticipantAndAsOldAsTheServerSays() {
+    void listsOwnInDoubtBranchesWithTheServersAge() {
         isPrepared("app", true, true);
 
         assertThat(resource.inDoubt()).singleElement().satisfies(branch -> {
@@ -251,7 +253,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatWasPreparedForATrialIsRolledBack() {
+    void trialPrepareIsRolledBack() {
         DatabaseIdentity here = new DatabaseIdentity("server", 1);
         resource.isAt(here);
 
@@ -271,7 +273,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void aBranchThatMetRowsOfItsOwnTransactionIsToldWhere() {
+    void overlapWithABranchOfTheSameTransactionNamesTheTable() {
         BranchKey later = new BranchKey(KEY.transaction(), new BranchId("2"));
         server.answers("with locks as materialized", "gid,tables", new Object[] {GID.format(), "account"});
         assertThat(resource.overlap(later, 7))
@@ -287,7 +289,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatCannotBeEndedHereIsWarnedOfOnce(CapturedOutput output) {
+    void unfinishableBranchIsWarnedAboutOnce(CapturedOutput output) {
         isPrepared("stranger", false, false);
 
         for (int i = 0; i < 3; i++) {
@@ -299,7 +301,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsHeldOpenGivesItsOwnVote() {
+    void heldBranchCastsItsOwnVote() {
         when(held.vote(KEY)).thenReturn(Optional.of(new BranchAnswer(Vote.PREPARED, null)));
 
         assertThat(resource.carryOut(Order.PREPARE, KEY).result()).isEqualTo(Vote.PREPARED);
@@ -309,7 +311,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void whatIsDecidedIsNotHeldOpenAnyLonger() {
+    void decidedBranchIsNoLongerHeld() {
         resource.carryOut(Order.COMMIT, KEY);
         verify(held).decided(KEY, "another execution of it has voted");
 
@@ -320,7 +322,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void aLookTellsWhatIsPreparedAndWhose() {
+    void lookupReportsWhetherABranchIsPreparedAndByWhichRole() {
         assertThat(resource.look(KEY)).isInstanceOf(BranchEvidence.Nothing.class);
         isPrepared("app", true, true);
         assertThat(resource.look(KEY)).isInstanceOf(BranchEvidence.Prepared.class);
@@ -331,7 +333,7 @@ class PostgresBranchResourceTest {
     }
 
     @Test
-    void aBranchOfAnotherTransactionIsNoneThatItCouldHaveMet() {
+    void branchOfAnotherTransactionIsNotAnOverlap() {
         resource.remember(GID);
 
         assertThat(resource.overlap(new BranchKey(TransactionId.of(2, new byte[10]), new BranchId("1")), 7))

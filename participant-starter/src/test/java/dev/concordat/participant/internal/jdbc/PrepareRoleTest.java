@@ -7,7 +7,9 @@ import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import org.junit.jupiter.api.Test;
 
-/** Phase two has to be able to end what is prepared, so the role of PREPARE is its own. */
+/**
+ * Tests that PREPARE runs under phase two's role, because phase two must be able to finish the prepared transaction.
+ */
 class PrepareRoleTest {
 
     private static final String STANDING = "select session_user";
@@ -25,13 +27,13 @@ class PrepareRoleTest {
     }
 
     @Test
-    void whateverTheApplicationMadeItselfIsTakenBack() throws SQLException {
+    void resetsAnyRoleThatTheApplicationSet() throws SQLException {
         assertThat(owners.roleFor("app").sql(null))
                 .isEqualTo("set local session authorization default; set local role none; ");
     }
 
     @Test
-    void whatThePoolMakesOfEachConnectionIsMadeAgain() throws SQLException {
+    void restoresTheRoleThatThePoolSets() throws SQLException {
         is("the \"app\"", "owner", false);
 
         assertThat(owners.roleFor("app").sql(null))
@@ -39,7 +41,7 @@ class PrepareRoleTest {
     }
 
     @Test
-    void aLoginIsLookedAtOnceUntilRolesMayHaveChanged() throws SQLException {
+    void loginIsQueriedOnceUntilRolesMayHaveChanged() throws SQLException {
         owners.roleFor("app");
         owners.roleFor("app");
         assertThat(phaseTwo.sent()).hasSize(1);
@@ -63,7 +65,7 @@ class PrepareRoleTest {
     }
 
     @Test
-    void aSuperuserAndWhoNamesARoleNeedNoMembership() throws SQLException {
+    void superuserOrExplicitRoleNeedsNoMembership() throws SQLException {
         phaseTwo.says(MEMBER, false);
         is("app", "app", true);
         assertThat(owners.roleFor("other").sql(null)).isNotEmpty();
@@ -76,7 +78,7 @@ class PrepareRoleTest {
     }
 
     @Test
-    void anAuthorizationThatTheServerReportsUnchangedIsNotPutBack() {
+    void unchangedSessionAuthorizationIsNotRestored() {
         PrepareRole.PutBack putBack = new PrepareRole.PutBack("app", "session; ", "role; ");
 
         assertThat(putBack.sql("app")).isEqualTo("role; ");
@@ -88,7 +90,7 @@ class PrepareRoleTest {
     }
 
     @Test
-    void whoeverIsAuthorizedAlreadyOnlyGetsItsRoleBack() throws SQLException {
+    void matchingAuthorizationOnlyRestoresTheRole() throws SQLException {
         assertThat(owners.roleFor("app").sql("app")).isEqualTo("set local role none; ");
 
         owners.forget();
@@ -98,7 +100,7 @@ class PrepareRoleTest {
     }
 
     @Test
-    void aMembershipIsAskedForOnce() throws SQLException {
+    void membershipIsQueriedOnce() throws SQLException {
         phaseTwo.says(MEMBER, true);
 
         owners.roleFor("other");

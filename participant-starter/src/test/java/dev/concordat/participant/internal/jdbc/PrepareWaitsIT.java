@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** What the batch that prepares may have to wait for itself, and for how long. */
+/** Tests the locks that the prepare batch may wait for, and the limits on those waits. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PrepareWaitsIT {
 
@@ -31,7 +31,7 @@ class PrepareWaitsIT {
     }
 
     @Test
-    void aFenceRowThatSomebodyElseHoldsIsNotWaitedForForEver() throws Exception {
+    void waitForALockedFenceRowIsLimited() throws Exception {
         Gid gid = new Gid(Bench.OWNER, bench.key("1"), Duration.ofSeconds(30));
         FenceTable fence = new FenceTable("public");
         try (Connection holder = database.connect();
@@ -51,7 +51,7 @@ class PrepareWaitsIT {
     }
 
     @Test
-    void aDeferredConstraintThatWaitsForSomebodyElseIsBoundedToo() throws Exception {
+    void lockWaitOfADeferredConstraintIsLimited() throws Exception {
         try (Connection other = database.connect()) {
             other.setAutoCommit(false);
             Bench.execute(other, "delete from note");
@@ -66,7 +66,7 @@ class PrepareWaitsIT {
     }
 
     @Test
-    void aBoundThatTheApplicationSetsHoldsForItsDeferredConstraints() throws Exception {
+    void applicationsLockTimeoutAppliesToDeferredConstraints() throws Exception {
         try (Connection other = database.connect()) {
             other.setAutoCommit(false);
             Bench.execute(other, "delete from note");

@@ -16,7 +16,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import org.junit.jupiter.api.Test;
 
-/** A session that the server lets nothing be written on, until it is given back. */
+/** Tests a session that the server keeps read-only until it is returned to the pool. */
 class ReadOnlySessionTest {
 
     private static final String ON = "set default_transaction_read_only = on";
@@ -35,7 +35,7 @@ class ReadOnlySessionTest {
     }
 
     @Test
-    void itCostsOneRoundTripThereAndOneBack() throws SQLException {
+    void switchingOnAndOffCostsOneRoundTripEach() throws SQLException {
         session.on();
         session.on();
         assertThat(session.isOn()).isTrue();
@@ -47,7 +47,7 @@ class ReadOnlySessionTest {
     }
 
     @Test
-    void whatTheApplicationHasSetItselfStays() throws SQLException {
+    void applicationsOwnSettingIsKept() throws SQLException {
         execute(ON);
 
         session.on();
@@ -57,7 +57,7 @@ class ReadOnlySessionTest {
     }
 
     @Test
-    void whoSwitchesItOffIsSeen() throws SQLException {
+    void detectsThatTheModeWasSwitchedOff() throws SQLException {
         assertThat(session.wasSwitchedOff()).isFalse();
         session.on();
         assertThat(session.wasSwitchedOff()).isFalse();
@@ -68,7 +68,7 @@ class ReadOnlySessionTest {
     }
 
     @Test
-    void aDriverThatDoesNotTellIsBelievedOnce() throws SQLException {
+    void modeIsSetOnceIfTheDriverDoesNotReportIt() throws SQLException {
         Connection other = mock();
         Statement statement = mock();
         when(other.createStatement()).thenReturn(statement);
@@ -81,7 +81,7 @@ class ReadOnlySessionTest {
     }
 
     @Test
-    void aConnectionOnWhichItStaysDoesNotGoBackToItsPool() throws SQLException {
+    void connectionStuckInReadOnlyModeIsAborted() throws SQLException {
         Connection broken = mock();
         Statement statement = mock();
         when(broken.createStatement()).thenReturn(statement);
@@ -97,7 +97,7 @@ class ReadOnlySessionTest {
     }
 
     @Test
-    void oneLocalTransactionCanBeClosedByItself() throws SQLException {
+    void singleLocalTransactionCanBeSetReadOnly() throws SQLException {
         session.onForThisTransaction();
 
         assertThat(server.sent()).containsExactly("set transaction read only");

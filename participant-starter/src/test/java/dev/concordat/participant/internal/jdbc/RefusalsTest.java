@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What PostgreSQL says of a transaction that it cannot prepare, in the user's terms. */
+/** Tests how PostgreSQL's errors for a transaction that it cannot prepare are explained to the user. */
 class RefusalsTest {
 
     private static final BranchKey KEY = new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1"));
@@ -32,7 +32,7 @@ class RefusalsTest {
         "23505, duplicate key in concordat_fence, this work came too late",
         "25006, cannot execute INSERT in a read-only transaction, remove readOnly",
     })
-    void whatCannotBePreparedIsExplainedWithItsRemedy(String state, String message, String remedy) {
+    void unpreparableWorkIsExplainedWithARemedy(String state, String message, String remedy) {
         SQLException failed = new SQLException(message, state);
 
         assertThat(Refusals.explained(KEY, failed))
@@ -43,14 +43,14 @@ class RefusalsTest {
 
     @ParameterizedTest
     @CsvSource({"23505, duplicate key in account", "42P01, relation account does not exist", "22012, division by zero"})
-    void whatIsTheApplicationsOwnStaysAsItIs(String state, String message) {
+    void applicationErrorsAreUnchanged(String state, String message) {
         SQLException failed = new SQLException(message, state);
 
         assertThat((Throwable) Refusals.explained(KEY, failed)).isSameAs(failed);
     }
 
     @Test
-    void whoIsRefusedForAWriteOutsideHearsWhatTheServerSaid() {
+    void rejectedOutsideWriteIncludesTheServersMessage() {
         SQLException failed = new SQLException("cannot execute INSERT", "25006");
 
         assertThat(Refusals.writesOutside(KEY.transaction(), failed)).hasMessageEndingWith(": cannot execute INSERT");

@@ -18,7 +18,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** As whom branches are prepared, and in which schema their fence row stands, whatever the application sets. */
+/**
+ * Tests which role prepares a branch and which schema holds its fence row, regardless of the application's session
+ * settings.
+ */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RolesIT {
 
@@ -71,7 +74,7 @@ class RolesIT {
     }
 
     @Test
-    void aRoleThatIsTakenOnForOneTransactionIsPutBackBeforePrepare() throws Exception {
+    void transactionRoleIsResetBeforePrepare() throws Exception {
         bench.inBranch(connection -> {
             Bench.execute(connection, "set local role tenant");
             Bench.execute(connection, "insert into note values ('x')");
@@ -82,7 +85,7 @@ class RolesIT {
     }
 
     @Test
-    void aRoleThatIsTakenOnForTheSessionIsPutBackBeforePrepareAndStays() throws Exception {
+    void sessionRoleIsResetForPrepareAndKeptAfterwards() throws Exception {
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect()) {
             Bench.local(connection, local -> {
@@ -101,7 +104,7 @@ class RolesIT {
     }
 
     @Test
-    void anotherSessionAuthorizationIsPutBackBeforePrepare() throws Exception {
+    void sessionAuthorizationIsResetBeforePrepare() throws Exception {
         Bench superuser = new Bench(admin);
         BranchScope.Binding binding = superuser.begin();
         try (Connection connection = superuser.connect()) {
@@ -122,7 +125,7 @@ class RolesIT {
     }
 
     @Test
-    void aDeferredTriggerFiresAsWhomTheApplicationMadeItself() throws Exception {
+    void deferredTriggerFiresUnderTheApplicationsRole() throws Exception {
         bench.execute("create table seen (who text)");
         bench.execute("grant insert on seen to tenant");
         bench.execute("create function see() returns trigger language plpgsql as"
@@ -144,7 +147,7 @@ class RolesIT {
     }
 
     @Test
-    void aSearchPathOfATenantChangesNothingForTheFence() throws Exception {
+    void tenantSearchPathDoesNotAffectTheFence() throws Exception {
         bench.inBranch(connection -> {
             Bench.execute(connection, "set local search_path = tenant_a");
             Bench.execute(connection, "insert into note values ('x')");
@@ -157,7 +160,7 @@ class RolesIT {
     }
 
     @Test
-    void aTombstoneIsMetWhateverTheSearchPathIs() throws Exception {
+    void tombstoneAppliesUnderAnySearchPath() throws Exception {
         BranchScope.Binding binding = bench.begin();
         bench.resource().carryOut(Order.ABORT, bench.key("1"));
         try (Connection connection = bench.connect()) {
@@ -173,7 +176,7 @@ class RolesIT {
     }
 
     @Test
-    void whatPhaseTwoCouldNotEndIsNotPrepared() throws Exception {
+    void branchThatPhaseTwoCannotFinishIsNotPrepared() throws Exception {
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect(as("rotated", "r").connect())) {
             assertThatThrownBy(() ->
@@ -187,7 +190,7 @@ class RolesIT {
     }
 
     @Test
-    void whatBelongsToAnotherRoleIsToldAsSuchAndNeitherLostNorDone() throws Exception {
+    void branchOfAnotherRoleIsReportedAsNeitherLostNorDone() throws Exception {
         Bench rotated = new Bench(as("rotated", "r"));
         BranchScope.Binding binding = rotated.begin();
         try (Connection connection = rotated.connect()) {
@@ -209,7 +212,7 @@ class RolesIT {
     }
 
     @Test
-    void onceTheRoleIsGrantedTheBranchIsEnded() throws Exception {
+    void branchIsFinishedOnceTheRoleIsGranted() throws Exception {
         Bench rotated = new Bench(as("rotated", "r"));
         BranchScope.Binding binding = rotated.begin();
         try (Connection connection = rotated.connect()) {
@@ -227,7 +230,7 @@ class RolesIT {
     }
 
     @Test
-    void aRoleThatMayNotWriteTheFenceIsToldWhatToGrant() throws Exception {
+    void missingFencePrivilegeIsReportedWithTheGrant() throws Exception {
         bench.inBranch(connection -> {});
         try (Connection connection = admin.connect()) {
             Bench.execute(connection, "create table own (id int)");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 
-/** What a branch costs, counted on the wire. Before the server decided it was 8 statements in 5 round trips. */
+/** Tests the cost of a branch in statements and round trips, counted on the wire. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RoundTripsIT {
 
@@ -132,7 +132,7 @@ class RoundTripsIT {
         assertThat(flushes() - before).isBetween(2L * branches, 2L * branches + branches / 2);
     }
 
-    /** A session tells what it counted about once a second, or when it is asked to. */
+    /** Returns the number of WAL flushes. A session reports its statistics about once a second, or on request. */
     private long flushes() throws SQLException {
         Bench.execute(pooled, "select pg_stat_force_next_flush()");
         try (Connection ofPhaseTwo = phaseTwo.getConnection()) {
@@ -143,7 +143,7 @@ class RoundTripsIT {
     }
 
     @Test
-    void aConversationTakesOneRoundTripMoreForEachCallAndOneForItsVote() throws Exception {
+    void conversationAddsOneRoundTripPerCallAndOneForItsVote() throws Exception {
         BranchScope scope = bench.begin(PrepareMode.ON_REQUEST);
         BranchScope.Binding binding = scope.bind();
         try {
@@ -194,7 +194,7 @@ class RoundTripsIT {
     }
 
     @Test
-    void aQueryThatWritesIsPreparedAndTakenForAReaderOnlyOnce() throws Exception {
+    void writingQueryIsPreparedAndTreatedAsReadOnlyOnlyOnce() throws Exception {
         new Bench(direct)
                 .execute("create function scribble() returns void language sql as"
                         + " 'insert into note values (gen_random_uuid()::text)'");
@@ -223,7 +223,7 @@ class RoundTripsIT {
     }
 
     @Test
-    void whereALookHasFoundNothingOfOursNobodyAsksWhatIsInDoubt() throws Exception {
+    void skipsTheInDoubtQueryAfterACheckWithoutOwnBranches() throws Exception {
         ParticipatingDatabase database = bench.participating();
         String foreign = "concordat:concordat:" + bench.key("1").transaction() + ":1:another:30000";
         String ours = foreign.replace("another", "bank");

@@ -16,13 +16,16 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** One database that takes part, and connections to it that enlist in a global transaction; there is no server. */
+/**
+ * A test fixture with one scripted participating database and connections that enlist in a global transaction. There is
+ * no server.
+ */
 final class ScriptedBench implements AutoCloseable {
 
     static final TransactionId ID = TransactionId.of(1, new byte[10]);
     static final String INSERT = "insert into note values ('a')";
 
-    /** What a global transaction has at first, by {@link #nanos}. */
+    /** The initial timeout of a global transaction, measured by {@link #nanos}. */
     static final Duration TIME = Duration.ofSeconds(30);
 
     final AtomicLong nanos = new AtomicLong();
@@ -34,7 +37,7 @@ final class ScriptedBench implements AutoCloseable {
             .says("insert into note", 1);
 
     final Databases databases = new Databases(new ConnectionMetadataCache());
-    /** Settings, for whoever changes them before the first statement. */
+    /** A setting that a test may change before the first statement. */
     Duration lockTimeout = Duration.ofSeconds(10);
 
     boolean autoCommitWrites;
@@ -84,26 +87,26 @@ final class ScriptedBench implements AutoCloseable {
         return new BranchScope(ID, branches, timeLeft, nanos::get, mode);
     }
 
-    /** From here on this thread's global transaction has so much time left. */
+    /** Sets the remaining time of this thread's global transaction. */
     void timeLeft(Duration timeLeft) {
         binding.close();
         binding = scope(timeLeft).bind();
     }
 
-    /** What comes now is work of a call, for which its caller has chosen this name. */
+    /** Makes subsequent work part of a call with this caller-assigned branch name. */
     void isCalled(String branch) {
         binding.close();
         binding = scope(BranchRegistry.ofCall(new BranchId(branch), Bench.OWNER.participant()), TIME)
                 .bind();
     }
 
-    /** From here on this thread is in no global transaction. */
+    /** Unbinds this thread from its global transaction. */
     void outside() {
         binding.close();
         binding = BranchScope.bindNone();
     }
 
-    /** A connection of the application, with its local transaction; nothing is written down yet. */
+    /** Opens an application connection with its local transaction. No statements are recorded yet. */
     Connection connection() throws SQLException {
         Connection connection = dataSource.getConnection();
         connection.setAutoCommit(false);

@@ -16,14 +16,17 @@ class ServerSlotsTest {
     private final Semaphore waits = new Semaphore(0);
     private final ServerSlots slots = new ServerSlots(new SlotClaims(0, Duration.ofSeconds(5)), 1, waits::release);
 
-    /** Whoever is woken for any news is in no queue until he has the lock; just then somebody else came in before. */
+    /**
+     * A waiter woken by an update is in no queue until it has the lock again. A caller that arrives just then must
+     * still count it.
+     */
     @Test
-    void whoLooksAroundStillCountsAsOneWhoWaits() throws Exception {
+    void wokenWaiterStillCountsAsWaiting() throws Exception {
         slots.ask(SlotClaims::lookBegins);
         slots.tell(claims -> claims.looked(1, List.of("somebody's")));
         CompletableFuture<Boolean> first = CompletableFuture.supplyAsync(() -> slots.await(0, LONG, none -> {}));
         waits.acquire();
-        // The lock is free only once the first waits.
+        // The lock becomes free only once the first caller waits.
         assertThat(slots.isWaitedFor()).isTrue();
 
         slots.tell(claims -> {

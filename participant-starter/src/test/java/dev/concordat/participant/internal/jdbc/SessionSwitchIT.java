@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A driver wrapper changes the physical connection during one checkout. */
+/** Tests a driver wrapper that changes the physical connection during one checkout. */
 class SessionSwitchIT {
 
     private static final String INSERT = "insert into note values ('a') returning text";

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Databases of two servers, each with slots of its own. */
+/** Tests the slot gate with databases on two servers, each with its own slots. */
 class SlotGateTest {
 
     private static final Duration LONGEST = Duration.ofMillis(400);
@@ -34,7 +34,7 @@ class SlotGateTest {
     }
 
     @Test
-    void whatEndsOnOneServerFreesNothingOnAnother() {
+    void branchThatEndsOnOneServerFreesNoSlotOnAnother() {
         look(full, "somebody's");
         look(free);
 
@@ -46,7 +46,7 @@ class SlotGateTest {
     }
 
     @Test
-    void aServerThatIsFullKeepsNobodyWaitingWhoMayGoToAnother() {
+    void fullServerDoesNotDelayACallThatMayUseAnother() {
         look(full, "somebody's");
         look(free);
 
@@ -54,9 +54,9 @@ class SlotGateTest {
         assertThat(refusal(true, full, sameServer)).isBetween(LONGEST, LONGEST.multipliedBy(2));
     }
 
-    /** Another instance has ended what this one has prepared. */
+    /** Another instance has finished a branch that this one prepared. */
     @Test
-    void whoWaitsIsLetInByALookThatIsTakenForIt() throws Exception {
+    void waitingCallIsAdmittedByACheckThatItTriggers() throws Exception {
         SlotGate patient = new SlotGate(new SlotGate.Bounds(0, Duration.ofMinutes(1), Duration.ofSeconds(5)));
         patient.look(full, () -> List.of("somebody's"), gids -> new SlotGate.Seen(1, gids));
         CompletableFuture<@Nullable String> call =
@@ -76,7 +76,7 @@ class SlotGateTest {
 
     /** The calls that free slots need threads too. */
     @Test
-    void whoComesWhenEnoughWaitIsRefusedAtOnce() throws Exception {
+    void callIsRejectedImmediatelyWhenTooManyWait() throws Exception {
         SlotGate narrow = new SlotGate(new SlotGate.Bounds(0, Duration.ofSeconds(20), Duration.ofSeconds(5), 1));
         narrow.look(full, () -> List.of("somebody's"), gids -> new SlotGate.Seen(1, gids));
         CompletableFuture<@Nullable String> waiting =
@@ -92,7 +92,7 @@ class SlotGateTest {
     }
 
     @Test
-    void whoFindsNoSlotClaimsNone() {
+    void rejectedCallClaimsNoSlot() {
         look(free);
         SlotGate.Slot slot = gate.claim(free, ID, 0, Duration.ofMinutes(1));
 

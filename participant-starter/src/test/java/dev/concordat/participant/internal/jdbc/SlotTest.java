@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** One slot, from before its branch to the end of what is prepared. */
+/** Tests the lifecycle of one slot, from before its branch begins until the prepared transaction ends. */
 @Timeout(60)
 class SlotTest {
 
@@ -48,7 +48,7 @@ class SlotTest {
     }
 
     @Test
-    void itIsHeldFromTheClaimToTheEndOfWhatIsPrepared() throws SQLException {
+    void slotIsHeldUntilThePreparedTransactionEnds() throws SQLException {
         assertThat(isQuiet()).isTrue();
         SlotGate.Slot slot = claim();
         assertThat(isQuiet()).isFalse();
@@ -63,7 +63,7 @@ class SlotTest {
     }
 
     @Test
-    void whatEndsWithoutAPreparedTransactionGivesItBackOnce() throws SQLException {
+    void unpreparedBranchReleasesItsSlotOnce() throws SQLException {
         SlotGate.Slot slot = claim();
         SQLException failed = new SQLException("no", "23505");
         assertThatThrownBy(() -> slot.prepare(KEY, GID, () -> {
@@ -79,7 +79,7 @@ class SlotTest {
     }
 
     @Test
-    void whatNeverAskedToPrepareIsNotPrepared() {
+    void slotIsNotMarkedPreparedWithoutAPrepareAttempt() {
         SlotGate.Slot slot = claim();
 
         slot.isPrepared();
@@ -90,7 +90,7 @@ class SlotTest {
     }
 
     @Test
-    void aServerThatSaysThatItIsFullIsBelieved() {
+    void serversOutOfSlotsErrorIsTrusted() {
         SlotGate.Slot slot = claim();
 
         assertThatThrownBy(() -> slot.prepare(KEY, GID, () -> {
@@ -103,7 +103,7 @@ class SlotTest {
     }
 
     @Test
-    void nobodyWaitsLongerThanItsTransactionHasTime() {
+    void waitIsLimitedByTheTransactionTimeout() {
         look(gate, here, 1, "somebody's");
         long begin = System.nanoTime();
 
@@ -114,7 +114,7 @@ class SlotTest {
     }
 
     @Test
-    void whoMayGoToAnotherServerDoesNotWaitForTheFirst() {
+    void callThatMayUseAnotherServerDoesNotWait() {
         DatabaseIdentity free = new DatabaseIdentity("free", 1);
         look(gate, here, 1, "somebody's");
         look(gate, free, 1);
@@ -126,7 +126,7 @@ class SlotTest {
     }
 
     @Test
-    void whoIsInterruptedWhileItWaitsGetsNone() {
+    void interruptedWaiterGetsNoSlot() {
         look(gate, here, 1, "somebody's");
         Thread.currentThread().interrupt();
 
@@ -136,7 +136,7 @@ class SlotTest {
     }
 
     @Test
-    void aLookThatFailsKeepsNobodyFromTheNext() {
+    void failedCheckDoesNotBlockTheNext() {
         assertThatThrownBy(() -> gate.look(
                         here,
                         () -> {
@@ -151,7 +151,7 @@ class SlotTest {
     }
 
     @Test
-    void oneLookIsEnoughForWhoWaits() throws Exception {
+    void oneCheckSufficesForAWaiter() throws Exception {
         look(gate, here, 1, "somebody's");
         CompletableFuture<@Nullable String> call = CompletableFuture.supplyAsync(() -> gate.refusal(List.of(here), 0));
         gate.awaitShortage();
@@ -167,7 +167,7 @@ class SlotTest {
     }
 
     @Test
-    void whereNobodyWaitsNobodyIsWokenUp() {
+    void noWakeUpWithoutWaiters() {
         Thread.currentThread().interrupt();
 
         assertThatThrownBy(gate::awaitShortage).isInstanceOf(InterruptedException.class);

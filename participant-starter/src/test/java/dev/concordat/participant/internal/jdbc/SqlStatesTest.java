@@ -7,24 +7,24 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Which failures of a PREPARE leave it open whether it was carried out. */
+/** Tests which failures of PREPARE leave it unknown whether the statement was executed. */
 class SqlStatesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"08006", "57P01", "XX000", "58030", "57014"})
-    void whatBreaksTheConnectionOrTheServerLeavesItOpen(String state) {
+    void connectionOrServerFailureLeavesTheResultUnknown(String state) {
         assertThat(SqlStates.isOutcomeUnknown(new SQLException("lost", state))).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"23505", "53200", "0A000"})
-    void whatTheServerRefusesWasNotCarriedOut(String state) {
+    void statementRejectedByTheServerWasNotExecuted(String state) {
         assertThat(SqlStates.isOutcomeUnknown(new SQLException("refused", state)))
                 .isFalse();
     }
 
     @Test
-    void theStateMayStandInTheCause() {
+    void sqlStateMayBeInTheCause() {
         SQLException refused = new SQLException("refused", "23505");
 
         assertThat(SqlStates.of(new IllegalStateException(new SQLException("a pool's", refused))))

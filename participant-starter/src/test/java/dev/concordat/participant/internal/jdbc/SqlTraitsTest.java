@@ -7,7 +7,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The few things that are read out of a text of SQL. */
+/** Tests the few properties that are detected in SQL text. */
 class SqlTraitsTest {
 
     @ParameterizedTest
@@ -25,7 +25,7 @@ class SqlTraitsTest {
                 "prepare transaction 'x'|PREPARE TRANSACTION",
                 "select 1; commit|COMMIT",
             })
-    void aTransactionCommandIsFoundWhereverItStands(String sql, String command) {
+    void transactionCommandIsFoundAtAnyPosition(String sql, String command) {
         assertThat(SqlTraits.read(sql).endsTransaction()).isEqualTo(command);
     }
 
@@ -41,7 +41,7 @@ class SqlTraitsTest {
                 "select * from commitments",
                 "-- commit\nselect 1",
             })
-    void theSameWordsElsewhereAreNone(String sql) {
+    void sameWordsInOtherContextsAreNotCommands(String sql) {
         assertThat(SqlTraits.read(sql).endsTransaction()).isNull();
     }
 

@@ -11,7 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What is known of a branch's statement without a question to the server. */
+/** Tests the state of a branch's statement that is known without a query to the server. */
 class StatementWaitTest {
 
     private static final StatementWait.Cut LATE = new StatementWait.Cut.TooLong(Duration.ofSeconds(1), "a lock", null);
@@ -24,7 +24,7 @@ class StatementWaitTest {
     }
 
     @Test
-    void itIsSlowOnceItRunsForSoLong() {
+    void statementIsSlowAfterTheThreshold() {
         assertThat(branch.isSlow(Duration.ZERO)).as("nothing runs").isFalse();
 
         branch.begins(statement);
@@ -36,7 +36,7 @@ class StatementWaitTest {
     }
 
     @Test
-    void whereTheServersProcessIsNotKnownNobodyCanLook() {
+    void statementCannotBeCheckedWithoutItsBackendPid() {
         StatementWait unknown = on(0);
 
         unknown.begins(statement);
@@ -45,7 +45,7 @@ class StatementWaitTest {
     }
 
     @Test
-    void aStatementThatIsKnownIsCancelledWithoutTheServersHelp() throws SQLException {
+    void knownStatementIsCancelledThroughTheDriver() throws SQLException {
         assertThat(branch.cut(LATE, branch.stamp())).as("none is known").isFalse();
         branch.begins(statement);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
-/** What a statement really does within a global transaction, by the word of a real server. */
+/** Tests the actual effects of statements in a global transaction, against a real server. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StatementsIT {
 
@@ -95,7 +95,7 @@ class StatementsIT {
     }
 
     @Test
-    void outsideOfALocalTransactionItMayBeRead() throws Exception {
+    void readsAreAllowedOutsideALocalTransaction() throws Exception {
         bench.execute("insert into note values ('x')");
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect();
@@ -109,7 +109,7 @@ class StatementsIT {
     }
 
     @Test
-    void otherWaysToWriteOutsideOfALocalTransactionAreRefusedByTheServerToo() throws Exception {
+    void serverRejectsOtherWritesOutsideALocalTransaction() throws Exception {
         bench.execute("insert into note values ('old')");
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect()) {
@@ -149,7 +149,7 @@ class StatementsIT {
     }
 
     @Test
-    void aStatementThatWasMadeBeforeTheGlobalTransactionIsKeptFromWritingToo() throws Exception {
+    void statementCreatedBeforeTheGlobalTransactionCannotWrite() throws Exception {
         try (Connection connection = bench.connect();
                 PreparedStatement early = connection.prepareStatement("insert into note values ('x')")) {
             BranchScope.Binding binding = bench.begin();
@@ -164,7 +164,7 @@ class StatementsIT {
     }
 
     @Test
-    void nothingOfTheReadOnlyModeGoesBackToThePool() throws Exception {
+    void readOnlyModeDoesNotLeakIntoThePool() throws Exception {
         try (Connection driver = database.connect()) {
             BranchScope.Binding binding = bench.begin();
             Connection connection = bench.connect(new KeptOpen(driver));
@@ -224,7 +224,7 @@ class StatementsIT {
     }
 
     @Test
-    void aBranchWhoseTransactionIsEndedOnTheDriversConnectionDoomsTheGlobalOne() throws Exception {
+    void branchEndedOnTheDriverConnectionForcesAnAbort() throws Exception {
         assertThatThrownBy(() -> bench.inBranch(connection -> {
                     Bench.execute(connection, "insert into note values ('x')");
                     connection.unwrap(org.postgresql.core.BaseConnection.class).commit();
@@ -235,10 +235,10 @@ class StatementsIT {
     }
 
     @Test
-    void aBranchThatIsEndedUnderAStatementIsFoundAtOnce() throws Exception {
+    void branchEndedDuringAStatementIsDetectedImmediately() throws Exception {
         assertThatThrownBy(() -> bench.inBranch(connection -> {
                     Bench.execute(connection, "insert into note values ('x')");
-                    // Dynamic SQL of the driver itself, which no text shows.
+                    // Dynamic SQL run through the driver itself, which no statement text reveals.
                     try (PreparedStatement hidden = connection.prepareStatement("select 1")) {
                         hidden.unwrap(PreparedStatement.class).execute();
                         connection
@@ -284,13 +284,13 @@ class StatementsIT {
     }
 
     @Test
-    void whatAFunctionWritesInASelectIsPrepared() throws Exception {
+    void writeByAFunctionInASelectIsPrepared() throws Exception {
         bench.inBranch(connection -> Bench.execute(connection, "select writes('x')"));
         assertThat(bench.prepared()).hasSize(1);
     }
 
     @Test
-    void whatIsCopiedInOnTheDriversConnectionIsPrepared() throws Exception {
+    void copyOnTheDriverConnectionIsPrepared() throws Exception {
         bench.inBranch(connection -> copyIn(connection, "x"));
         assertThat(bench.prepared()).hasSize(1);
         assertThat(bench.resource().carryOut(Order.COMMIT, bench.key("1")).result())
@@ -308,7 +308,7 @@ class StatementsIT {
     }
 
     @Test
-    void whoLocksATableFirstSeesWhatWasCommittedUpToThen() throws Exception {
+    void branchThatLocksATableFirstSeesEarlierCommits() throws Exception {
         Connection other = database.connect();
         other.setAutoCommit(false);
         Bench.execute(other, "lock table note");
@@ -317,7 +317,7 @@ class StatementsIT {
             connection.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {
-                // Nothing of ours may be sent here: it would take the snapshot before the lock is there.
+                // The starter must send nothing here, because that would take the snapshot before the lock is acquired.
                 CompletableFuture<Void> freed = CompletableFuture.runAsync(() -> insertAndCommit(other));
                 statement.execute("lock table note");
                 try (ResultSet rows = statement.executeQuery("select count(*) from note where text = 'once'")) {
@@ -352,7 +352,7 @@ class StatementsIT {
                 "select pg_export_snapshot()|snapshot",
                 "select pg_advisory_lock(1), pg_advisory_xact_lock(1)|advisory lock",
             })
-    void whatCannotBePreparedIsExplained(String row) throws Exception {
+    void unpreparableWorkIsExplained(String row) throws Exception {
         String[] cells = row.split("\\|", -1);
         assertThatThrownBy(() -> bench.inBranch(connection -> {
                     Bench.execute(connection, cells[0]);
@@ -365,7 +365,7 @@ class StatementsIT {
     }
 
     @Test
-    void workThatComesAfterItsAbortIsToldSo() throws Exception {
+    void workAfterItsAbortIsRejectedWithTheReason() throws Exception {
         BranchScope.Binding binding = bench.begin();
         bench.resource().carryOut(Order.ABORT, bench.key("1"));
         try (Connection connection = bench.connect()) {
@@ -379,7 +379,7 @@ class StatementsIT {
     }
 
     @Test
-    void statementsAndMetaDataBelongToTheConnectionThatTheyWereAskedOf() throws Exception {
+    void statementsAndMetaDataReturnTheirOwnConnection() throws Exception {
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect();
                 PreparedStatement statement = connection.prepareStatement("select ?")) {

@@ -9,7 +9,7 @@ import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
 
-/** Two databases of one service, on servers that answer from a script. */
+/** Base class for tests with two scripted databases of one service. */
 abstract class TwoDatabases {
 
     static final TransactionId ID = TransactionId.of(1, new byte[10]);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Branches that wait in vain, and for how long. */
+/** Tests branches that wait for locks that are not released, and how long they wait. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WaitsIT {
 
@@ -49,8 +49,7 @@ class WaitsIT {
                 "lock table note",
                 "select pg_advisory_xact_lock(77)",
             })
-    void aWaitForARowThatAnEarlierBranchOfTheSameTransactionHasPreparedIsFoundWithinASecond(String sql)
-            throws Exception {
+    void waitForAnOwnPreparedBranchIsDetectedWithinASecond(String sql) throws Exception {
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect()) {
             Bench.local(connection, local -> {
@@ -76,7 +75,7 @@ class WaitsIT {
     }
 
     @Test
-    void aWaitForSomebodyElseIsBoundedAlsoAfterASavepointWasUndone() throws Exception {
+    void lockWaitIsStillLimitedAfterARollbackToASavepoint() throws Exception {
         bench.withLockTimeout(Duration.ofMillis(500));
         try (Connection other = database.connect()) {
             other.setAutoCommit(false);
@@ -99,7 +98,7 @@ class WaitsIT {
     }
 
     @Test
-    void aBoundThatTheApplicationSetsIsTheOneThatHolds() throws Exception {
+    void applicationsLockTimeoutTakesPrecedence() throws Exception {
         bench.withLockTimeout(Duration.ofMillis(300));
         try (Connection other = database.connect()) {
             other.setAutoCommit(false);
@@ -130,7 +129,7 @@ class WaitsIT {
     }
 
     @Test
-    void aBranchThatRollsBackKnowsWhichRowsOfAnEarlierOneItCouldNotSee() throws Exception {
+    void rolledBackBranchReportsHiddenRowsOfAnEarlierBranch() throws Exception {
         BranchScope.Binding binding = bench.begin();
         try (Connection connection = bench.connect()) {
             Bench.local(connection, local -> Bench.execute(local, "insert into note values ('new')"));

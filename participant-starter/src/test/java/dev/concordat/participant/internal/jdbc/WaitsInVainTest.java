@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** Which statements the watch cuts off, and what their callers are told. */
+/** Tests which statements the watcher cancels, and the errors that their callers get. */
 @ExtendWith(OutputCaptureExtension.class)
 class WaitsInVainTest {
 
@@ -63,7 +63,7 @@ class WaitsInVainTest {
         verify(statement, timeout(BOUND).atLeastOnce()).cancel();
     }
 
-    /** Until the watch has asked the server, and has done with the answer. */
+    /** Waits until the watcher has queried the server and processed the result. */
     private void awaitLook() {
         await().until(() -> server.sent().stream().anyMatch(sql -> sql.contains(WAITS)));
         int before = looks.get();
@@ -75,7 +75,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whoWaitsForItsOwnTransactionIsToldBothBranchesAndTheTable() throws SQLException {
+    void selfDeadlockErrorNamesBothBranchesAndTheTable() throws SQLException {
         serverSaysThatItWaits(BACKEND, 1, "account", gid(ID));
 
         run();
@@ -88,7 +88,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whoWaitsTooLongForAnotherTransactionIsToldWhich() throws SQLException {
+    void lockTimeoutErrorNamesTheBlockingTransaction() throws SQLException {
         String holder = gid(TransactionId.of(2, new byte[10]));
         serverSaysThatItWaits(BACKEND, 1_000, null, holder);
 
@@ -103,7 +103,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whereNobodyHoldsItByNameNobodyIsNamed() throws SQLException {
+    void errorNamesNoHolderIfItIsUnknown() throws SQLException {
         serverSaysThatItWaits(BACKEND, 1_000, "account", null);
 
         run();
@@ -113,7 +113,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whoHasNotWaitedSoLongGoesOnWaiting() throws SQLException {
+    void statementKeepsWaitingBeforeTheTimeout() throws SQLException {
         serverSaysThatItWaits(BACKEND, 999, "account", null);
 
         run();
@@ -123,7 +123,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whoHasABoundOfItsOwnIsLeftToTheServer() throws SQLException {
+    void statementWithItsOwnLockTimeoutIsLeftToTheServer() throws SQLException {
         serverSaysThatItWaits(BACKEND, 5_000, "account", null);
         branch.boundByTheApplication();
 
@@ -134,7 +134,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void anotherProcessIsNotMistakenForIt() throws SQLException {
+    void otherBackendIsNotMistakenForTheBranch() throws SQLException {
         serverSaysThatItWaits(BACKEND + 1, 5_000, "account", null);
 
         run();
@@ -144,7 +144,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whatRunsOnTheDriversOwnConnectionIsCutOffByTheServer() {
+    void statementOnTheUnwrappedConnectionIsCancelledByTheServer() {
         serverSaysThatItWaits(BACKEND, 5_000, "account", null);
         branch.passedBy();
 
@@ -154,7 +154,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void aLookThatFailsIsRepeated() throws SQLException {
+    void failedCheckIsRepeated() throws SQLException {
         serverSaysThatItWaits(BACKEND, 5_000, "account", null);
         server.fails(WAITS, "08006").once();
 
@@ -164,7 +164,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void looksThatFailAreWarnedOfOnce(CapturedOutput output) {
+    void failedChecksAreWarnedAboutOnce(CapturedOutput output) {
         server.fails(WAITS, "08006");
 
         run();
@@ -175,7 +175,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void aStatementThatHasEndedMeanwhileIsNotTakenForTheNextOne() throws SQLException {
+    void finishedStatementIsNotMistakenForTheNextOne() throws SQLException {
         branch.begins(statement);
         long stamp = branch.stamp();
         await().until(() -> System.nanoTime() != stamp);
@@ -189,7 +189,7 @@ class WaitsInVainTest {
     }
 
     @Test
-    void whatFailsForAnotherReasonIsNotExplained() throws SQLException {
+    void unrelatedFailureIsNotExplained() throws SQLException {
         branch.begins(statement);
         branch.cut(new StatementWait.Cut.TooLong(Duration.ZERO, "a lock", null), branch.stamp());
         SQLException other = new SQLException("division by zero", "22012");

@@ -15,14 +15,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.postgresql.core.BaseConnection;
 
-/** Which branches the watch looks at, and for how long. */
+/** Tests which branches the watcher checks, and for how long. */
 class WatchedBranchTest {
 
     private static final String LOOK = "with recursive queue";
     private static final String CANCEL = "pg_cancel_backend";
     private static final Duration SOON = Duration.ofSeconds(20);
 
-    /** Longer than a statement runs before the watch looks at it, and a tick. */
+    /** Longer than the time before the watcher checks a statement, plus one tick. */
     private static final Duration A_WHILE = Duration.ofMillis(500);
 
     private final ScriptedBench bench = new ScriptedBench(PrepareMode.ON_RETURN);
@@ -49,7 +49,7 @@ class WatchedBranchTest {
     }
 
     @Test
-    void aStatementThatWaitsInVainIsCutOffAndExplained() {
+    void blockedStatementIsCancelledAndExplained() {
         server.waitsInVain("update account");
 
         assertThatThrownBy(() -> update(connection, "update account set balance = 0"))
@@ -57,20 +57,20 @@ class WatchedBranchTest {
     }
 
     @Test
-    void betweenStatementsNobodyLooks() throws SQLException {
+    void noChecksRunBetweenStatements() throws SQLException {
         update(connection, INSERT);
 
         nobodyLooks();
     }
 
     @Test
-    void whatHappensOnTheDriversOwnConnectionIsLookedAtUntilItIsOver() throws SQLException {
+    void unwrappedConnectionIsWatchedUntilTheBranchEnds() throws SQLException {
         connection.unwrap(BaseConnection.class);
         await().atMost(SOON).until(() -> bench.hasSent(CANCEL));
 
         connection.rollback();
 
-        // A look that was under way may still come.
+        // A check that was in flight may still arrive.
         await().during(A_WHILE).atMost(SOON).until(() -> {
             boolean quiet = !bench.hasSent(LOOK);
             server.sent().clear();
@@ -79,7 +79,7 @@ class WatchedBranchTest {
     }
 
     @Test
-    void theBoundThatTheApplicationSetsIsTheServers() throws SQLException {
+    void applicationsLockTimeoutIsLeftToTheServer() throws SQLException {
         update(connection, "set local lock_timeout = '3s'");
         connection.unwrap(BaseConnection.class);
 
@@ -88,7 +88,7 @@ class WatchedBranchTest {
     }
 
     @Test
-    void soIsTheOneThatItsSessionsBegunWith() throws SQLException {
+    void sessionsInitialLockTimeoutIsLeftToTheServer() throws SQLException {
         server.answers(
                 "pg_database d",
                 "server,oid,name,session_user_name,role_name,superuser,lock_timeout,standby,backend,started",

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.mockito.InOrder;
 
-/** What a connection is told of its statements. */
+/** Tests how statements notify their connection. */
 class WatchedStatementTest {
 
     private static final String SQL = "update account set balance = 0";
@@ -46,7 +46,7 @@ class WatchedStatementTest {
     }
 
     @Test
-    void itIsToldWhatBeginsBeforeTheServerAndWhatHasEndedAfterIt() throws SQLException {
+    void notifiesTheConnectionBeforeAndAfterExecution() throws SQLException {
         statement.executeUpdate();
 
         InOrder order = inOrder(connection, real);
@@ -58,7 +58,7 @@ class WatchedStatementTest {
     }
 
     @Test
-    void aTextThatIsGivenCountsBeforeThePreparedOne() throws SQLException {
+    void sqlArgumentTakesPrecedenceOverThePreparedSql() throws SQLException {
         statement.execute("select 1");
 
         verify(connection).entering("select 1");
@@ -66,7 +66,7 @@ class WatchedStatementTest {
 
     @ParameterizedTest
     @CsvSource({"0, false", "1, true"})
-    void rowsThatAnUpdateCountsWereWritten(int rows, boolean written) throws SQLException {
+    void updateCountIndicatesAWrite(int rows, boolean written) throws SQLException {
         when(real.executeUpdate()).thenReturn(rows);
 
         statement.executeUpdate();
@@ -76,7 +76,7 @@ class WatchedStatementTest {
 
     @ParameterizedTest
     @CsvSource({"false, 1, true", "false, 0, false", "false, -1, false", "true, 1, false"})
-    void whatWasExecutedIsAskedForItsCountUnlessItHasRows(boolean hasRows, int count, boolean written)
+    void executeChecksTheUpdateCountUnlessThereAreRows(boolean hasRows, int count, boolean written)
             throws SQLException {
         when(real.execute()).thenReturn(hasRows);
         when(real.getUpdateCount()).thenReturn(count);
@@ -88,7 +88,7 @@ class WatchedStatementTest {
 
     @ParameterizedTest
     @CsvSource({"0, false", "1, true", Statement.SUCCESS_NO_INFO + ", true", Statement.EXECUTE_FAILED + ", false"})
-    void oneOfABatchIsEnough(int count, boolean written) throws SQLException {
+    void oneUpdateInABatchIndicatesAWrite(int count, boolean written) throws SQLException {
         when(real.executeBatch()).thenReturn(new int[] {0, count});
 
         statement.executeBatch();
@@ -98,7 +98,7 @@ class WatchedStatementTest {
 
     @ParameterizedTest
     @CsvSource({"0, false", "1, true", Statement.SUCCESS_NO_INFO + ", true", Statement.EXECUTE_FAILED + ", false"})
-    void oneOfALargeBatchToo(long count, boolean written) throws SQLException {
+    void oneUpdateInALargeBatchIndicatesAWrite(long count, boolean written) throws SQLException {
         when(real.executeLargeBatch()).thenReturn(new long[] {0, count});
 
         statement.executeLargeBatch();
@@ -107,7 +107,7 @@ class WatchedStatementTest {
     }
 
     @Test
-    void eachTextOfABatchIsLookedAt() throws SQLException {
+    void eachSqlTextOfABatchIsInspected() throws SQLException {
         statement.addBatch("commit");
         verify(connection).entering("commit");
         verify(real).addBatch("commit");
@@ -131,7 +131,7 @@ class WatchedStatementTest {
     }
 
     @Test
-    void afterAnErrorOfTheDriverNothingIsUnderWay() throws SQLException {
+    void noStatementIsInFlightAfterADriverError() throws SQLException {
         when(real.executeQuery()).thenThrow(new IllegalStateException("the driver's"));
 
         assertThatThrownBy(statement::executeQuery).hasMessage("the driver's");
@@ -140,7 +140,7 @@ class WatchedStatementTest {
     }
 
     @Test
-    void itCanBeUnwrappedToItselfAndToTheDriversOwn() throws SQLException {
+    void unwrapsToItselfAndToTheDriversStatement() throws SQLException {
         when(real.unwrap(String.class)).thenReturn("the driver's");
 
         assertThat(statement.unwrap(Statement.class)).isSameAs(statement);
@@ -150,7 +150,7 @@ class WatchedStatementTest {
     }
 
     @Test
-    void itIsEqualToItselfAlone() {
+    void equalsOnlyItself() {
         assertThat(List.of(statement)).contains(statement).doesNotContain(real);
         assertThat(statement.hashCode()).isEqualTo(System.identityHashCode(statement));
     }

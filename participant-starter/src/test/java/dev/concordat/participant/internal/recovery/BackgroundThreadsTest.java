@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 class BackgroundThreadsTest {
 
     @Test
-    void itsThreadsKeepNoProcessFromEnding() throws Exception {
+    void threadsDoNotPreventJvmExit() throws Exception {
         CompletableFuture<Boolean> daemon = new CompletableFuture<>();
         try (BackgroundWork work = new BackgroundWork(1)) {
             work.repeat(
@@ -33,7 +33,7 @@ class BackgroundThreadsTest {
     }
 
     @Test
-    void anErrorIsSaidAndOneWhileSayingItStopsNothing() {
+    void errorIsLoggedAndALoggingFailureStopsNothing() {
         List<ILoggingEvent> said = new CopyOnWriteArrayList<>();
         AppenderBase<ILoggingEvent> failing = new AppenderBase<>() {
             @Override

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What asks, renews and watches goes on, whatever it meets. */
+/** Tests that background inquiries, renewals and checks continue after any failure. */
 class BackgroundWorkTest {
 
     static Stream<Supplier<Throwable>> whateverIsThrown() {
@@ -29,7 +29,7 @@ class BackgroundWorkTest {
 
     @ParameterizedTest
     @MethodSource("whateverIsThrown")
-    void whateverATaskThrowsItComesAgain(Supplier<Throwable> thrown) {
+    void taskRunsAgainAfterAnyThrowable(Supplier<Throwable> thrown) {
         AtomicInteger rounds = new AtomicInteger();
         try (BackgroundWork work = new BackgroundWork(1)) {
             work.repeat("a test's", Duration.ofMillis(1), () -> {

@@ -19,12 +19,12 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void branchesBeginWhereNothingIsKnownOfTheCoordinators() {
+    void admitsBranchesBeforeTheFirstContact() {
         assertThat(contact.refusal()).isNull();
     }
 
     @Test
-    void aShortSilenceIsRiddenOut() {
+    void toleratesAShortOutage() {
         contact.answered(Duration.ZERO);
         contact.silent();
         pass(30);
@@ -34,7 +34,7 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void aLongSilenceClosesUntilTheyAnswer() {
+    void longOutageRejectsBranchesUntilACoordinatorResponds() {
         contact.silent();
         pass(20);
         contact.silent();
@@ -46,7 +46,7 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void noSilenceClosesWhereNoneIsSet() {
+    void zeroLimitNeverRejectsBranchesForAnOutage() {
         CoordinatorContact patient = new CoordinatorContact(Duration.ZERO, () -> now, () -> wall);
         patient.silent();
         pass(100_000);
@@ -55,7 +55,7 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void restoredCoordinatorsCloseForAsLongAsTheySay() {
+    void restoredCoordinatorsBlockBranchesForTheReportedTime() {
         contact.answered(Duration.ofMinutes(4));
         pass(239);
         assertThat(contact.refusal()).contains("restored from a backup").endsWith("for another 2 s");
@@ -65,7 +65,7 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void restoredCoordinatorsThatFallSilentStayClosed() {
+    void branchesStayBlockedIfRestoredCoordinatorsGoSilent() {
         contact.answered(Duration.ofMinutes(4));
         contact.silent();
         assertThat(contact.refusal()).contains("restored from a backup");
@@ -78,7 +78,7 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void aTransactionFromBeforeTheyDecideAgainGetsNoBranchAfterwardsEither() {
+    void transactionBegunBeforeTheReopeningStaysRejected() {
         TransactionId before = TransactionId.of(1_800_000_009_000L, new byte[TransactionId.RANDOM_BYTES]);
         TransactionId after = TransactionId.of(1_800_000_012_000L, new byte[TransactionId.RANDOM_BYTES]);
         contact.answered(Duration.ofSeconds(10));
@@ -90,7 +90,7 @@ class CoordinatorContactTest {
     }
 
     @Test
-    void whileTheyAreSilentTheyAreAskedBeforeABranchBegins() {
+    void silentCoordinatorsAreProbedBeforeABranchBegins() {
         contact.lookBy(() -> contact.answered(Duration.ofMinutes(4)));
         assertThat(contact.refusal()).isNull();
 
@@ -99,9 +99,9 @@ class CoordinatorContactTest {
         assertThat(contact.refusal()).contains("restored from a backup");
     }
 
-    /** A health check must not wait for coordinators that do not answer. */
+    /** A health check must not wait for unresponsive coordinators. */
     @Test
-    void whoOnlyLooksOnIsToldWhatIsKnown() {
+    void statusQueryUsesTheKnownStateWithoutProbing() {
         contact.lookBy(() -> {
             throw new AssertionError("nobody is to be asked");
         });

@@ -41,7 +41,7 @@ class DatabaseCheckerTest {
     }
 
     @Test
-    void whatWasFoundIsRemembered() {
+    void findingsAreRemembered() {
         DatabaseChecker doctor = new DatabaseChecker(new ScriptedDatabase("app").hasSlots(5));
         assertThat(doctor.last()).isNull();
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.mockito.ArgumentMatchers;
 import org.mockito.Mockito;
 
-/** What a look at the database leads to; the statement itself is shown by the integration tests. */
+/** Tests the consequences of a database check. The integration tests cover the query itself. */
 class FitnessTest {
 
     private final DataSource dataSource = Mockito.mock();
@@ -41,7 +41,7 @@ class FitnessTest {
     }
 
     @Test
-    void aFitDatabaseLetsTheStartGoOnAndAnUnfitOneDoesNot() throws SQLException {
+    void onlyAnUnfitDatabaseFailsStartup() throws SQLException {
         finds(10, true);
         assertThatCode(doctor::examineAtStart).doesNotThrowAnyException();
 
@@ -55,7 +55,7 @@ class FitnessTest {
     }
 
     @Test
-    void aDatabaseOutOfReachStopsNoStart() throws SQLException {
+    void unreachableDatabaseDoesNotFailStartup() throws SQLException {
         Mockito.when(dataSource.getConnection()).thenThrow(new SQLException("away"));
 
         assertThatCode(doctor::examineAtStart).doesNotThrowAnyException();

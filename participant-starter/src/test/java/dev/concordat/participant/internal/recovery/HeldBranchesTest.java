@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 import org.mockito.ArgumentMatchers;
 import org.mockito.Mockito;
 
-/** What is read of the rows; the statement itself is shown by the integration tests. */
+/** Tests how the result rows are read. The integration tests cover the query itself. */
 class HeldBranchesTest {
 
     @Test
-    void whatIsPreparedIsReadWithItsTimeAndTablesAndWhatIsNoBranchIsPassedOver() throws SQLException {
+    void readsPreparedBranchesWithTimeAndTablesAndSkipsOtherGids() throws SQLException {
         BranchKey key = new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
         Gid.Owner owner = new Gid.Owner("main", new ParticipantName("bank"));
         String gid = new Gid(owner, key, Duration.ofMinutes(1)).format();

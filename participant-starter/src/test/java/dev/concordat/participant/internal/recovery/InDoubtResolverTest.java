@@ -24,7 +24,9 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What is asked about, and what is done by the answer; in which order, has {@code RecoveryPlanTest}. */
+/**
+ * Tests which branches get an inquiry, and how the outcomes are executed. {@code RecoveryPlanTest} covers the sequence.
+ */
 class InDoubtResolverTest {
 
     private static final Duration GRACE = Duration.ofSeconds(5);
@@ -82,7 +84,7 @@ class InDoubtResolverTest {
     }
 
     @Test
-    void whatTheCoordinatorsSayIsCarriedOut() {
+    void executesTheCoordinatorsOutcomes() {
         resource.holds("1", TIMEOUT);
         resource.holds("2", TIMEOUT);
         resource.holds("3", TIMEOUT);
@@ -94,7 +96,7 @@ class InDoubtResolverTest {
     }
 
     @Test
-    void whatIsYoungerThanItsGraceIsNotAskedAbout() {
+    void sendsNoInquiryWithinTheGracePeriod() {
         resource.holds("1", GRACE.minusSeconds(1));
 
         resolver.run();
@@ -103,7 +105,7 @@ class InDoubtResolverTest {
     }
 
     @Test
-    void whoAsksSaysWhoItIsAndWhetherTheTimeIsUp() {
+    void inquiryNamesTheParticipantAndWhetherTheBranchExpired() {
         resource.holds("1", GRACE);
         resource.holds("2", TIMEOUT.plusSeconds(1));
 
@@ -116,7 +118,7 @@ class InDoubtResolverTest {
     }
 
     @Test
-    void withoutAnAnswerNothingIsDone() {
+    void doesNothingWithoutAResponse() {
         resource.holds("1", TIMEOUT);
         coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
 
@@ -127,7 +129,7 @@ class InDoubtResolverTest {
     }
 
     @Test
-    void whereNothingIsInDoubtNobodyIsAsked() {
+    void sendsNoInquiryIfNothingIsInDoubt() {
         resolver.run();
 
         assertThat(coordinator.requests()).isEmpty();

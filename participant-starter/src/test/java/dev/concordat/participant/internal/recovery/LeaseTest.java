@@ -149,7 +149,7 @@ class LeaseTest {
     }
 
     @Test
-    void whoLooksRegistersUnlessThatWasJustDone() {
+    void probeRegistersUnlessThatWasJustDone() {
         lease.look();
         pass(Lease.JUST_NOW);
         lease.look();
@@ -164,7 +164,7 @@ class LeaseTest {
     }
 
     @Test
-    void whoIsInterruptedWhileItLooksStaysSo() {
+    void probePreservesTheInterruptFlag() {
         pass(Duration.ofHours(1));
         Thread.currentThread().interrupt();
 
@@ -175,7 +175,7 @@ class LeaseTest {
     }
 
     @Test
-    void whoNeverGotInDoesNotLeave() {
+    void unregisteredInstanceDoesNotDeregister() {
         coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         lease.end();
@@ -184,7 +184,7 @@ class LeaseTest {
     }
 
     @Test
-    void whoIsRefusedIsWarnedOfOnceUntilItGetsInAgain() {
+    void rejectionIsWarnedAboutOnceUntilARegistrationSucceeds() {
         coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         lease.renew();
@@ -202,7 +202,7 @@ class LeaseTest {
     }
 
     @Test
-    void noBranchBeginsWhileNobodyTakesThisInstanceOrDecides() {
+    void noBranchBeginsWhileUnregisteredOrCoordinatorsAreClosed() {
         coordinator.behave(request -> new Answer(400, "{\"type\":\"urn:concordat:problem:invalid-request\"}"));
         lease.renew();
         assertThat(contact.refusal()).startsWith("no coordinator has accepted this instance's registration");
@@ -216,10 +216,11 @@ class LeaseTest {
         assertThat(contact.refusal()).isNull();
     }
 
-    /** A branch is about to begin, and others behind it. */
+    /** A branch is about to begin, and others are waiting behind it. */
     @Test
-    void whoLooksDoesNotWaitForARenewalThatGetsNoAnswer() {
-        // Each name is waited for as long as a look may take: with a single one, both would end at the same moment.
+    void probeDoesNotWaitForAHangingRenewal() {
+        // Each name is awaited as long as a probe may take. With a single name, renewal and probe would end at the same
+        // moment.
         Lease slow = leaseOf(IntStream.rangeClosed(1, 8).mapToObj(i -> "i-" + i).toList());
         CountDownLatch silence = new CountDownLatch(1);
         CountDownLatch asked = new CountDownLatch(1);
@@ -247,7 +248,7 @@ class LeaseTest {
     }
 
     @Test
-    void whoHasLeftIsNotRegisteredByALook() {
+    void probeDoesNotRegisterAfterDeregistration() {
         lease.renew();
         lease.end();
         pass(Lease.JUST_NOW.multipliedBy(2));

@@ -15,13 +15,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dmetrics.write} writes the tables anew. The coordinator has a test of the same name for its own. */
+/**
+ * Checks the starter's tables on the metrics page against the code. {@code -Dmetrics.write} regenerates them. The
+ * coordinator has a test of the same name for its own metrics.
+ */
 class MetricsPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "metrics.md");
 
     @Test
-    void thePageSaysOfServicesWhatTheCodeSays() throws IOException {
+    void metricsPageMatchesTheStartersCode() throws IOException {
         String page = Files.readString(PAGE);
         List<String> meters =
                 Stream.of(ParticipantMetric.values()).map(MetricsPageTest::row).toList();

@@ -86,13 +86,13 @@ class RecoveryAtStartTest {
     }
 
     @Test
-    void nothingPreparedIsNothingToWaitFor() {
+    void doesNotWaitIfNothingIsPrepared() {
         assertThat(timed()).isLessThan(BOUND);
         assertThat(asked).hasValue(0);
     }
 
     @Test
-    void whatWasPreparedBeforeTheStartIsAskedAboutAndWaitedFor() {
+    void queriesAndAwaitsBranchesPreparedBeforeStartup() {
         prepared.add(branch(1, START.plusSeconds(60)));
         inquiry = prepared::clear;
 
@@ -101,7 +101,7 @@ class RecoveryAtStartTest {
     }
 
     @Test
-    void whatWasPreparedAfterTheStartIsNotWaitedFor() {
+    void doesNotAwaitBranchesPreparedAfterStartup() {
         prepared.add(branch(1, START.minusMillis(1)));
 
         assertThat(timed()).isLessThan(BOUND);
@@ -120,7 +120,7 @@ class RecoveryAtStartTest {
     }
 
     @Test
-    void theStartGoesOnWhenTheBoundHasPassedAndTheAskingToo() {
+    void startupAndInquiriesContinueAfterTheTimeout() {
         recovery.started();
         recovery = recovery(Duration.ofMillis(200));
         prepared.add(branch(1, START.plusSeconds(1)));
@@ -144,7 +144,7 @@ class RecoveryAtStartTest {
     }
 
     @Test
-    void onceStartedNobodyAsksAnyMore() {
+    void inquiriesStopAfterStartup() {
         recovery.started();
         recovery = recovery(Duration.ZERO);
         prepared.add(branch(1, START.plusSeconds(1)));
@@ -158,7 +158,7 @@ class RecoveryAtStartTest {
     }
 
     @Test
-    void aDatabaseOutOfReachStopsNoStart() {
+    void unreachableDatabaseDoesNotFailStartup() {
         RecoveryAtStart unreachable = new RecoveryAtStart(
                 new BranchResource() {
                     @Override
@@ -180,10 +180,13 @@ class RecoveryAtStartTest {
         unreachable.started();
     }
 
-    /** What was prepared before this start is nobody's but ours to ask about; else the shorter of the two counts. */
+    /**
+     * Only this service inquires about a branch prepared before this start. The shorter of the grace period and the age
+     * limit applies.
+     */
     @ParameterizedTest
     @CsvSource({"5, 60, true", "60, 5, true", "60, 60, false"})
-    void whatIsOldEnoughByEitherBoundIsAskedAbout(long grace, long age, boolean asks) {
+    void queriesBranchesOlderThanEitherLimit(long grace, long age, boolean asks) {
         Gid.Owner owner = new Gid.Owner("concordat", new ParticipantName("bank"));
         InDoubtBranch waits = branch(1, Duration.ofSeconds(5));
         prepared.add(waits);

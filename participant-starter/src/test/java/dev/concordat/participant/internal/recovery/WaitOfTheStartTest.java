@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.mockito.Mockito;
 import org.slf4j.LoggerFactory;
 
-/** What is said while a start waits for branches of its service, and when it no longer does. */
+/** Tests the log messages while startup waits for the service's branches, and when the wait ends. */
 class WaitOfTheStartTest {
 
     private static final Duration START = Duration.ofSeconds(2);
@@ -109,7 +109,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void whatIsWaitedForIsNamedOnceWithTheTablesThatItLocks() {
+    void awaitedBranchIsLoggedOnceWithItsLockedTables() {
         await(Duration.ofMillis(700));
 
         assertThat(said(Level.WARN).get(0))
@@ -120,7 +120,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void aWaitThatIsSoonOverIsNotSpokenOf() {
+    void shortWaitIsNotLogged() {
         endsAfter = 2;
 
         await(BOUND);
@@ -133,7 +133,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void aBoundThatHasPassedBeforeAnythingWasSaidIsSaidAllTheSame() {
+    void timeoutBeforeTheFirstMessageStillLogsTheWait() {
         await(Duration.ZERO);
 
         assertThat(said(Level.WARN)).hasSize(2);
@@ -141,7 +141,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void theDatabaseIsNotAskedWithoutAPause() {
+    void pausesBetweenDatabaseQueries() {
         await(Duration.ofMillis(550));
 
         assertThat(looks).hasValueBetween(3, 9);
@@ -158,7 +158,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void whetherBranchesHoldLocksIsKnownByTheLastLook() {
+    void lastCheckDeterminesWhetherBranchesHoldLocks() {
         assertThat(coming.isHeld()).isFalse();
         await(Duration.ZERO);
         Awaitility.await().atMost(BOUND).until(() -> coming.isHeld());
@@ -169,7 +169,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void aStartThatIsGivenUpSaysWhatMayHaveHeldItUp() {
+    void abandonedStartupLogsTheBranchesThatMayHaveBlockedIt() {
         await(Duration.ZERO);
         Awaitility.await().atMost(BOUND).until(() -> coming.isHeld());
 
@@ -183,7 +183,7 @@ class WaitOfTheStartTest {
     }
 
     @Test
-    void anApplicationThatHasStartedAndEndsSaysNothingOfTheKind() {
+    void shutdownAfterStartupLogsNoBlockingBranches() {
         await(Duration.ZERO);
         Awaitility.await().atMost(BOUND).until(() -> coming.isHeld());
         coming.started();

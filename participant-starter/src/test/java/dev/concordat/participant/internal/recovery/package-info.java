@@ -1,4 +1,4 @@
-/** Tests of what runs in the background. */
+/** Tests of background work: startup checks, the lease and inquiries. */
 @NullMarked
 package dev.concordat.participant.internal.recovery;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What an answer means, from its status to what is said of the decision. */
+/** Tests how a response, from its status onward, maps to a statement about the decision. */
 class DecisionAnswerTest {
 
     private static final String PROBLEM = ProblemType.PAGE;
@@ -33,7 +33,7 @@ class DecisionAnswerTest {
         "404, '', '', '', Unknown",
         "409, '', '', deadline-passed, Unknown"
     })
-    void everyAnswerSaysOneThingOfTheDecision(int status, String slug, String phase, String reason, String said) {
+    void everyResponseMapsToOneCommitReply(int status, String slug, String phase, String reason, String said) {
         String type = slug.isEmpty() ? "" : PROBLEM + slug;
 
         CommitReply reply = new DecisionAnswer(status, type, phase, reason, "").read();
@@ -51,7 +51,7 @@ class DecisionAnswerTest {
         "404, https://gateway.example/transaction-unknown",
         "400, about:blank"
     })
-    void theProblemOfSomebodyElseSaysNothing(int status, String type) {
+    void foreignProblemLeavesTheOutcomeUnknown(int status, String type) {
         CommitReply reply = new DecisionAnswer(status, type, "", "deadline-passed", "").read();
 
         assertThat(reply).isInstanceOf(CommitReply.Unknown.class);
@@ -86,19 +86,19 @@ class DecisionAnswerTest {
         "410, '', Lost",
         "429, urn:concordat:problem:transaction-unknown, Lost"
     })
-    void onlyARefusalInWhichACoordinatorPromisesItWasNotDelivered(int status, String type, String said) {
+    void onlyACoordinatorsGuaranteeCountsAsNotDelivered(int status, String type, String said) {
         assertThat(RequestResult.of(status, type, "", "n1").getClass().getSimpleName())
                 .isEqualTo(said);
     }
 
     @ParameterizedTest
     @CsvSource({"200, true", "201, true", "409, true", "400, false", "403, false", "404, false", "410, false"})
-    void whatADecisionSaysSettlesItAndWhatOneNodeRejectsDoesNot(int status, boolean settles) {
+    void decisionSettlesTheRequestButOneNodesRejectionDoesNot(int status, boolean settles) {
         assertThat(new RequestResult.Answered(status, "").settles()).isEqualTo(settles);
     }
 
     @Test
-    void withoutAnAnswerOnlyCertaintyIsNothingDecided() {
+    void withoutAResponseOnlyNotDeliveredMeansNothingDecided() {
         assertThat(read(new RequestResult.NotDelivered("503"))).isEqualTo(new CommitReply.NothingDecided("503"));
         assertThat(read(new RequestResult.Lost("reset"))).isEqualTo(new CommitReply.Unknown("reset"));
     }

@@ -20,12 +20,12 @@ class HedgeBudgetTest {
     }
 
     @Test
-    void aBurstIsFreeAndNoMore() {
+    void allowsOneInitialBurst() {
         assertThat(spendAll()).isEqualTo(BURST);
     }
 
     @Test
-    void thenItTakesTenAnswersForOne() {
+    void tenResponsesEarnOneHedge() {
         spendAll();
         for (int i = 1; i < COST; i++) {
             budget.earn();
@@ -37,7 +37,7 @@ class HedgeBudgetTest {
     }
 
     @Test
-    void nothingIsSavedBeyondTheBurst() {
+    void budgetIsCappedAtTheBurst() {
         budget.earn();
         spendAll();
         for (int i = 0; i < 2 * BURST * COST; i++) {

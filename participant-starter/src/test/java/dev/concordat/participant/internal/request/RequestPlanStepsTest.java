@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which step follows what, exactly; that whole requests end well has {@link RequestPlanTest}. */
+/** Tests the exact sequence of steps. {@link RequestPlanTest} checks that whole requests end correctly. */
 class RequestPlanStepsTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(15);
@@ -55,7 +55,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void theFirstNodeIsAskedAndAnotherOneOnceItIsSilent() {
+    void callsTheFirstNodeAndHedgesWhenItIsSilent() {
         RequestPlan plan = plan(3, 2);
 
         assertThat(plan.begin(BEGIN)).isEqualTo(ask(2, ATTEMPT));
@@ -66,7 +66,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void anAnswerEndsItAndIsWhereLaterRequestsBegin() {
+    void responseEndsTheRequestAndMakesItsNodePreferred() {
         RequestPlan plan = plan(3, 2);
         plan.begin(BEGIN);
         plan.silence(BEGIN);
@@ -76,7 +76,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void oneNodeIsNotDoubled() {
+    void singleNodeIsNotHedged() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
 
@@ -84,7 +84,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void withoutABudgetForDoublingItIsWaitedFor() {
+    void waitsWithoutHedgingWhenTheBudgetIsEmpty() {
         while (hedges.spend()) {
             assertThat(hedges).isNotNull();
         }
@@ -95,7 +95,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void onlyAnAnswerThatCameWithoutDoublingEarns() {
+    void onlyFirstAttemptResponsesEarnHedgeBudget() {
         while (hedges.spend()) {
             assertThat(hedges).isNotNull();
         }
@@ -116,7 +116,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void whoRefusesIsFollowedByTheNextAndIsNotWhereLaterRequestsBegin() {
+    void refusingNodeIsFollowedByTheNextAndIsNotPreferred() {
         RequestPlan plan = plan(3, 2);
         plan.begin(BEGIN);
 
@@ -128,7 +128,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void afterARoundItRestsLongerEachTimeWithChance() {
+    void backOffGrowsWithJitterAfterEachRound() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
         for (long most : new long[] {20, 40, 80, 160, 320, 640, 1_000, 1_000}) {
@@ -140,7 +140,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void aRoundIsOverWhenEachNodeWasAskedOnce() {
+    void roundEndsWhenEachNodeWasTriedOnce() {
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
         plan.ended(0, REFUSED, BEGIN);
@@ -152,12 +152,12 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void whoWasSentAwayTogetherDoesNotComeBackTogether() {
+    void clientsRejectedTogetherDoNotRetryTogether() {
         assertThat(rests(busy(1))).anyMatch(rest -> rest < 1_100).anyMatch(rest -> rest > 1_900);
     }
 
     @Test
-    void restsDifferByChanceAcrossTheirWholeRange() {
+    void jitterCoversTheWholeBackOffRange() {
         assertThat(rests(REFUSED)).contains(10L, 20L).allSatisfy(rest -> assertThat(rest)
                 .isBetween(10L, 20L));
     }
@@ -175,7 +175,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void whileAnotherOneRunsItIsWaitedFor() {
+    void waitsWhileAnotherAttemptIsInFlight() {
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
         plan.silence(BEGIN);
@@ -203,7 +203,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void theLastAttemptIsCutToWhatIsLeft() {
+    void lastAttemptIsLimitedToTheRemainingTime() {
         RequestPlan plan = plan(2, 0);
         assertThat(plan.begin(before(Duration.ofSeconds(2)))).isEqualTo(ask(0, Duration.ofSeconds(2)));
         assertThat(plan(2, 0).begin(END)).isEqualTo(ask(0, Duration.ofMillis(1)));
@@ -211,7 +211,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void nothingIsWaitedForLongerThanASecondBeyondTheEnd() {
+    void waitsAtMostOneSecondBeyondTheEnd() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
         plan.silence(BEGIN);
@@ -238,7 +238,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void itDoesNotRestWhenNoAttemptCouldFollow() {
+    void skipsTheBackOffWhenNoAttemptCouldFollow() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
         assertThat(plan.ended(0, REFUSED, before(Duration.ofMillis(259)))).isInstanceOf(Step.End.class);
@@ -253,7 +253,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void whoWantsToBeLeftAloneIsForSoLongAndSomeChance() {
+    void honorsRetryAfterWithJitter() {
         RequestPlan plan = plan(1, 0);
         plan.begin(BEGIN);
 
@@ -270,8 +270,7 @@ class RequestPlanStepsTest {
     /** Prepared branches hold locks meanwhile. */
     @ParameterizedTest
     @CsvSource({"9, 7, 8, 1010, 2020", "1, 0, 1, 10, 20"})
-    void theFirstThatHasTimeEndsTheRestAndNoneLastsLongerThanForOneSecond(
-            int first, int second, int third, long least, long most) {
+    void backOffFollowsTheEarliestRetryAfterCappedAtOneSecond(int first, int second, int third, long least, long most) {
         RequestPlan plan = plan(3, 0);
         plan.begin(BEGIN);
         assertThat(plan.ended(0, busy(first), BEGIN))
@@ -285,7 +284,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void itEndsAtOnceWhenNobodyHasTimeBeforeTheDeadline() {
+    void endsImmediatelyIfNoNodeIsAvailableBeforeTheDeadline() {
         RequestPlan plan = plan(1, 0, BEGIN + Duration.ofMillis(1_250).toNanos());
         plan.begin(BEGIN);
 
@@ -294,7 +293,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void beyondTheDeadlineNobodyIsAskedWhoCannotHaveDecided() {
+    void retriesPastTheDeadlineOnlyIfADecisionIsPossible() {
         long deadline = BEGIN + Duration.ofSeconds(2).toNanos();
         RequestPlan refused = plan(2, 0, deadline);
         assertThat(refused.begin(BEGIN)).as("its answer is waited for").isEqualTo(ask(0, ATTEMPT));
@@ -307,7 +306,7 @@ class RequestPlanStepsTest {
     }
 
     @Test
-    void oneAttemptThatGotLostLeavesTheWholeUnknown() {
+    void oneLostAttemptLeavesTheOutcomeUnknown() {
         RequestPlan plan = plan(2, 0);
         plan.begin(BEGIN);
         plan.ended(0, LOST, BEGIN);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever the nodes do, in a time that is simulated. {@code ExchangeTest} has the single cases. */
+/** Tests requests against arbitrary node behavior, in simulated time. {@code ExchangeTest} covers individual cases. */
 class RequestPlanTest {
 
     private static final Duration BUDGET = Duration.ofSeconds(15);
@@ -23,14 +23,14 @@ class RequestPlanTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 5})
-    void aRequestEndsInTimeWithAnAnswerThatItsAttemptsAllow(int nodes) {
+    void requestEndsInTimeWithAResultConsistentWithItsAttempts(int nodes) {
         for (long seed = 0; seed < RUNS; seed++) {
             new Run(seed, nodes).check();
         }
     }
 
     @Test
-    void nodesThatAllRefuseAreAskedAgainUntilTheTimeIsUp() {
+    void refusingNodesAreRetriedUntilTheTimeout() {
         RequestPlan plan = plan(3, new SplittableRandom(1), 0);
         long now = 0;
         int asked = 0;
@@ -61,7 +61,7 @@ class RequestPlanTest {
                 patience, new HedgeBudget(), random, (from, to) -> {}, first, BUDGET.toNanos(), deadline);
     }
 
-    /** A request to nodes that answer, refuse, break off, reject or say nothing. */
+    /** One request to nodes that respond, refuse, drop the connection, reject or stay silent. */
     private static final class Run {
         private final SplittableRandom random;
         private final long seed;

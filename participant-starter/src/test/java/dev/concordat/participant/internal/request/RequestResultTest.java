@@ -21,38 +21,38 @@ class RequestResultTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 201, 204, 299})
-    void aSuccessIsAnAnswerWhoeverGivesIt(int status) {
+    void successFromAnySenderCountsAsAnswered(int status) {
         assertThat(of(status, "")).isEqualTo(new RequestResult.Answered(status, "body"));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {300, 302, 400, 404, 409, 429, 500, 503})
-    void whatNoCoordinatorSaysIsLost(int status) {
+    void errorFromANonCoordinatorCountsAsLost(int status) {
         assertThat(of(status, "")).isInstanceOf(RequestResult.Lost.class);
         assertThat(of(status, "urn:other:problem:unavailable")).isInstanceOf(RequestResult.Lost.class);
     }
 
     @ParameterizedTest
     @CsvSource({"503,unavailable", "503,overloaded", "429,rate-limited", "429,overloaded", "503,rate-limited"})
-    void aPromiseThatNothingWasDecidedIsTaken(int status, String problem) {
+    void guaranteeThatNothingWasDecidedIsTrusted(int status, String problem) {
         assertThat(of(status, PROBLEM + problem))
                 .isEqualTo(new RequestResult.NotDelivered("node 1 returned " + status));
     }
 
     @ParameterizedTest
     @CsvSource({"503,timeout", "429,other", "500,unavailable", "502,overloaded", "504,unavailable"})
-    void whatPromisesNothingIsLost(int status, String problem) {
+    void errorWithoutAGuaranteeCountsAsLost(int status, String problem) {
         assertThat(of(status, PROBLEM + problem)).isEqualTo(new RequestResult.Lost("node 1 returned " + status));
     }
 
     @ParameterizedTest
     @CsvSource({"400,invalid-request", "404,transaction-unknown", "409,transaction-aborted", "410,outcome-forgotten"})
-    void aRefusalOfACoordinatorIsAnAnswer(int status, String problem) {
+    void coordinatorsRejectionCountsAsAnswered(int status, String problem) {
         assertThat(of(status, PROBLEM + problem)).isEqualTo(new RequestResult.Answered(status, "body"));
     }
 
     @Test
-    void onlyWhatSpeaksOfTheDecisionSettlesARequest() {
+    void onlyAResponseAboutTheDecisionSettlesARequest() {
         assertThat(new RequestResult.Answered(199, "").settles()).isFalse();
         assertThat(new RequestResult.Answered(200, "").settles()).isTrue();
         assertThat(new RequestResult.Answered(299, "").settles()).isTrue();
@@ -62,7 +62,7 @@ class RequestResultTest {
     }
 
     @Test
-    void whatBecameOfARequestInTheWordsOfADecision() {
+    void requestResultMapsToACommitReply() {
         DecisionAnswer committed = new DecisionAnswer(200, "", "committed", "", "");
 
         assertThat(CommitReply.of(new RequestResult.Answered(200, ""), answer -> committed))
@@ -74,7 +74,7 @@ class RequestResultTest {
     }
 
     @Test
-    void oneCoordinatorIsEnoughAndNoneIsTooFew() {
+    void requiresAtLeastOneCoordinator() {
         Duration second = Duration.ofSeconds(1);
 
         assertThatCode(() -> new RequestTimeouts(1, second, second)).doesNotThrowAnyException();

@@ -1,4 +1,4 @@
-/** Tests of which node is asked when, and of what an answer means. */
+/** Tests of node selection and retries, and of the interpretation of responses. */
 @NullMarked
 package dev.concordat.participant.internal.request;
 

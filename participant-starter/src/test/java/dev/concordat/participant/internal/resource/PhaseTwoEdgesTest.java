@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Orders that fail, come too late or have no room, and branches of failed calls. */
+/** Tests orders that fail, time out or exceed the capacity, and the branches of failed calls. */
 @Timeout(60)
 class PhaseTwoEdgesTest {
 
@@ -78,7 +78,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void anOrderMeantForAnotherInstanceEndsWhatIsHeldHereFirst() {
+    void orderForAnotherInstanceFirstEndsTheLocallyHeldBranch() {
         try (PhaseTwo phaseTwo =
                 phaseTwo(Duration.ofSeconds(20), branch -> new BranchAnswer(CommitResult.DONE, null))) {
             assertThat(phaseTwo.carryOutForAnother(Order.COMMIT, List.of(ONE))).containsOnlyKeys(ONE);
@@ -87,7 +87,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void onlyWhatIsRolledBackForGoodIsGone() {
+    void withdrawReturnsOnlyBranchesThatWereRolledBack() {
         try (PhaseTwo phaseTwo = phaseTwo(
                 Duration.ofSeconds(20),
                 branch -> new BranchAnswer(branch.equals(ONE) ? AbortResult.DONE : AbortResult.RETRY, null))) {
@@ -96,7 +96,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void anOrderThatFailsComesAgainAndAVoteThatFailsIsNone() {
+    void failedOrderIsRetriedAndAFailedPrepareYieldsNoVote() {
         try (PhaseTwo phaseTwo = phaseTwo(Duration.ofSeconds(20), branch -> {
             throw new IllegalStateException("away");
         })) {
@@ -109,7 +109,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void whatIsNotFinishedInTimeComesAgain() {
+    void orderThatTimesOutIsRetried() {
         try (PhaseTwo phaseTwo = phaseTwo(Duration.ofMillis(50), branch -> hang())) {
             assertThat(phaseTwo.carryOut(Order.COMMIT, List.of(ONE)))
                     .isEqualTo(Map.of(ONE, new BranchAnswer(CommitResult.RETRY, "not finished in time")));
@@ -117,7 +117,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void anInterruptStaysSetAndTheOrderComesAgain() {
+    void interruptStaysSetAndTheOrderIsRetried() {
         try (PhaseTwo phaseTwo = phaseTwo(Duration.ofSeconds(20), branch -> hang())) {
             Thread.currentThread().interrupt();
 
@@ -128,7 +128,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void whatHasNoRoomIsSaidAtOnceToComeAgain() {
+    void orderBeyondTheCapacityGetsRetryImmediately() {
         List<BranchKey> many =
                 IntStream.rangeClosed(1, 4_099).mapToObj(PhaseTwoEdgesTest::key).toList();
         try (PhaseTwo phaseTwo = phaseTwo(Duration.ofMillis(300), branch -> hang())) {
@@ -139,7 +139,7 @@ class PhaseTwoEdgesTest {
     }
 
     @Test
-    void afterTheEndNothingIsTakenAnyMore() {
+    void acceptsNoOrdersAfterClose() {
         PhaseTwo phaseTwo = phaseTwo(Duration.ofSeconds(20), branch -> new BranchAnswer(CommitResult.DONE, null));
         phaseTwo.carryOut(Order.COMMIT, List.of(ONE));
         phaseTwo.close();

@@ -30,7 +30,7 @@ class PhaseTwoTest {
     private final CountDownLatch release = new CountDownLatch(1);
     private final CyclicBarrier bothAreThere = new CyclicBarrier(2);
 
-    /** One database does not answer. */
+    /** A resource in which one database does not respond. */
     private final BranchResource resource = new BranchResource() {
         @Override
         public BranchAnswer carryOut(Order order, BranchKey branch) {
@@ -62,7 +62,7 @@ class PhaseTwoTest {
     };
 
     @Test
-    void aDatabaseThatDoesNotAnswerHoldsUpNoOrderOfAnother() {
+    void unresponsiveDatabaseBlocksNoOrderOfAnother() {
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 1, Duration.ofMillis(300))) {
             Map<BranchKey, BranchAnswer> first = phaseTwo.carryOut(Order.COMMIT, List.of(STUCK, ALSO_STUCK));
             Map<BranchKey, BranchAnswer> second = phaseTwo.carryOut(Order.COMMIT, List.of(FINE));
@@ -74,9 +74,9 @@ class PhaseTwoTest {
         }
     }
 
-    /** So that the database writes their commits to its disk together. */
+    /** This lets the database flush their commits to disk together. */
     @Test
-    void theBranchesOfOneCallAreFinishedAtOnce() {
+    void branchesOfOneCallAreFinishedConcurrently() {
         List<BranchKey> both =
                 List.of(new BranchKey(T, new BranchId("4.dboth")), new BranchKey(T, new BranchId("5.dboth")));
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 2, Duration.ofMinutes(1))) {

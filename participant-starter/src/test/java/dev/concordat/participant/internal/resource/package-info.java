@@ -1,4 +1,4 @@
-/** Tests of carrying out orders, without a database. */
+/** Tests of executing phase-two orders, without a database. */
 @NullMarked
 package dev.concordat.participant.internal.resource;
 

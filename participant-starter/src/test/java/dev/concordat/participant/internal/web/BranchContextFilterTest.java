@@ -26,7 +26,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.web.context.request.async.WebAsyncUtils;
 
-/** A request of a global transaction on its way in and out. */
+/** Tests how the filter handles the request and the response of a call in a global transaction. */
 class BranchContextFilterTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
@@ -55,7 +55,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void aRequestOfNoTransactionPassesAsItIs() throws Exception {
+    void requestWithoutATransactionPassesUnchanged() throws Exception {
         MockFilterChain chain = new MockFilterChain();
 
         filter(true).doFilter(request, response, chain);
@@ -65,7 +65,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void aHandlerHasTheScopeAndTheAnswerItsVotes() throws Exception {
+    void handlerRunsInTheScopeAndTheResponseCarriesItsVotes() throws Exception {
         serve(HEADER, (received, answer) -> {
             assertThat(BranchScope.current().orElseThrow().transaction()).isEqualTo(ID);
             prepare();
@@ -92,7 +92,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void aHandlerThatFailsLeavesNoVoteAndNoHalfABody() throws Exception {
+    void failedHandlerLeavesNoVoteOrPartialBody() throws Exception {
         assertThatThrownBy(() -> serve(HEADER, (received, answer) -> {
                     prepare();
                     answer.getWriter().write("half");
@@ -108,7 +108,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void anErrorThatIsSentLeavesNoVoteAndNoHalfABody() throws Exception {
+    void sendErrorLeavesNoVoteOrPartialBody() throws Exception {
         serve(HEADER, (received, answer) -> {
             prepare();
             answer.getWriter().write("half");
@@ -121,7 +121,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void anErrorThatIsSentWithItsReasonLeavesNoVoteAndNoHalfABody() throws Exception {
+    void sendErrorWithAMessageLeavesNoVoteOrPartialBody() throws Exception {
         serve(HEADER, (received, answer) -> {
             prepare();
             answer.getWriter().write("half");
@@ -175,7 +175,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void aHeaderThatCannotBeReadIsRefusedBeforeAnythingIsDone() throws Exception {
+    void malformedHeaderIsRejectedBeforeAnyWork() throws Exception {
         request.addHeader(TransactionHeader.NAME, "!");
         MockFilterChain chain = new MockFilterChain();
 
@@ -187,7 +187,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void whereNoBranchIsAdmittedNothingIsDone() throws Exception {
+    void handlerDoesNotRunIfNoBranchIsAdmitted() throws Exception {
         request.addHeader(TransactionHeader.NAME, HEADER.format());
         MockFilterChain chain = new MockFilterChain();
 
@@ -201,7 +201,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void anAnswerThatOthersGiveIsNotSentByTheReturnOfTheHandler() throws Exception {
+    void asyncResponseIsNotSentWhenTheHandlerReturns() throws Exception {
         request.setAsyncSupported(true);
         serve(HEADER, (received, answer) -> {
             received.startAsync();
@@ -213,7 +213,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void aDispatchGoesOnInTheScopeThatTheRequestHas() throws Exception {
+    void dispatchContinuesInTheRequestsScope() throws Exception {
         request.setAsyncSupported(true);
         AtomicReference<HttpServletResponse> wrapped = new AtomicReference<>();
         AtomicReference<BranchScope> first = new AtomicReference<>();
@@ -238,7 +238,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void anAnswerFromAnotherThreadThatJoinedNothingIsRefused() throws Exception {
+    void responseFromAThreadWithoutTheContextIsRefused() throws Exception {
         request.setAsyncSupported(true);
         AtomicReference<BranchesResponse> wrapped = new AtomicReference<>();
         serve(HEADER, (received, answer) -> {
@@ -252,7 +252,7 @@ class BranchContextFilterTest {
     }
 
     @Test
-    void whatAnExceptionHandlerHasTurnedIntoAnAnswerIsSaidOfWorkThatIsMissing() throws Exception {
+    void refusalForRolledBackWorkIncludesTheHandledException() throws Exception {
         serve(HEADER, (received, answer) -> {
             BranchScope scope = BranchScope.current().orElseThrow();
             scope.book().rolledBack(scope.book().openLocal(), new LocalWork("Accounts.debit", false));

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-/** What the header of an answer says. */
+/** Tests the content of a response's branches header. */
 class BranchesAnswerTest {
 
     private final BranchRegistry book = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
@@ -91,7 +91,7 @@ class BranchesAnswerTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 304, 399})
-    void anAnswerThatIsNoErrorReportsTheVotesAndKeepsWhatIsHeld(int status) {
+    void successReportsTheVotesAndKeepsHeldBranches(int status) {
         prepare();
 
         assertThat(votes(answer.header(false, status, null))).containsExactly("1 PREPARED");
@@ -113,7 +113,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void whatAnErrorCouldNotRollBackIsNamedAndNeverAsPrepared() {
+    void branchThatAnErrorCouldNotRollBackIsNeverListedAsPrepared() {
         prepare();
         prepare();
         gone = Set.of("1");
@@ -127,13 +127,13 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void whereNothingIsPreparedNothingIsWithdrawn() {
+    void withdrawsNothingIfNothingIsPrepared() {
         assertThat(votes(answer.header(true, 500, null))).isEmpty();
         assertThat(withdrawn).isEmpty();
     }
 
     @Test
-    void whatIsHeldIsUndoneAltogetherWhereTheTransactionCanOnlyAbort() {
+    void heldWorkIsFullyUndoneIfTheTransactionIsRollbackOnly() {
         prepare();
         book.setRollbackOnly("requested", "no room");
 
@@ -142,7 +142,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void itIsSaidOnceAndTheSameEverAfter() {
+    void headerIsComputedOnce() {
         prepare();
         BranchesHeader first = answer.header(false, 200, null);
 
@@ -151,7 +151,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void whatWentWrongIsSaidOfWorkThatIsMissing() {
+    void refusalForRolledBackWorkIncludesTheFailure() {
         BranchId local = book.openLocal();
         book.rolledBack(local, new LocalWork("Accounts.debit", false));
 
@@ -161,7 +161,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void workOnOtherThreadsIsWaitedForBeforeTheVotesAreSaid() {
+    void awaitsWorkOnOtherThreadsBeforeReportingVotes() {
         handOver();
 
         assertThat(votes(answer.header(false, 200, null))).containsExactly("1 REFUSED");
@@ -170,7 +170,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void aRedirectThatWouldLoseVotesMustNotBeSentToAClientThatMayFollowIt() {
+    void redirectThatCouldLoseVotesIsNotAllowed() {
         prepare();
 
         assertThat(answer.mustNotRedirect(200)).isFalse();
@@ -186,7 +186,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void aRedirectAfterTheVotesAreSaidLosesNothingMore() {
+    void redirectAfterTheVotesAreReportedLosesNothing() {
         prepare();
         answer.header(false, 200, null);
 
@@ -194,7 +194,7 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void workOnOtherThreadsIsWaitedForBeforeARedirectToo() {
+    void awaitsWorkOnOtherThreadsBeforeARedirect() {
         handOver();
 
         assertThat(answer.mustNotRedirect(302)).isTrue();
@@ -203,14 +203,14 @@ class BranchesAnswerTest {
     }
 
     @Test
-    void workThatWasDoneUnseenElsewhereCannotBeCommitted() {
+    void untrackedAsyncWorkCannotBeCommitted() {
         answer.goesOnElsewhere();
 
         assertThat(votes(answer.header(false, 200, null))).containsExactly("1 REFUSED");
     }
 
     @Test
-    void workThatWasSeenElsewhereCan() {
+    void trackedAsyncWorkCanBeCommitted() {
         answer.goesOnElsewhere();
         answer.workWasSeen();
 

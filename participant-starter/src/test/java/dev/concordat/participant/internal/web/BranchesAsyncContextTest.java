@@ -26,7 +26,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.web.context.request.ServletWebRequest;
 
-/** Answers that are given from other threads. */
+/** Tests responses that are produced on other threads. */
 class BranchesAsyncContextTest {
 
     private final BranchRegistry book = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
@@ -63,7 +63,7 @@ class BranchesAsyncContextTest {
     }
 
     @Test
-    void workThatIsStartedHasTheScopeAndLeavesItsThreadAsItWas() {
+    void startedWorkRunsInTheScopeAndRestoresItsThread() {
         answer.goesOnElsewhere();
 
         started(() -> seen.add(BranchScope.current())).run();
@@ -74,7 +74,7 @@ class BranchesAsyncContextTest {
     }
 
     @Test
-    void workThatFailsLeavesItsThreadAsItWas() {
+    void failedWorkRestoresItsThread() {
         Runnable given = started(() -> {
             throw new IllegalStateException("failed");
         });
@@ -94,7 +94,7 @@ class BranchesAsyncContextTest {
     }
 
     @Test
-    void allElseIsTheContainers() {
+    void otherMethodsDelegateToTheContainer() {
         AsyncListener listener = Mockito.mock();
         ServletContext servlet = Mockito.mock();
         MockHttpServletRequest request = new MockHttpServletRequest();
@@ -120,7 +120,7 @@ class BranchesAsyncContextTest {
     }
 
     @Test
-    void aCallableHasTheScopeFromItsBeginToItsEnd() {
+    void callableRunsEntirelyInTheScope() {
         answer.goesOnElsewhere();
         ScopedCallable callable = new ScopedCallable(scope, answer::workWasSeen);
         ServletWebRequest request = new ServletWebRequest(new MockHttpServletRequest());

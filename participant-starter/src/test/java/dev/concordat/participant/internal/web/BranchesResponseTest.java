@@ -20,7 +20,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 import org.springframework.web.filter.ForwardedHeaderFilter;
 
-/** What goes out when the body does not tell it. */
+/** Tests the parts of a response other than its body: the content length and redirects. */
 class BranchesResponseTest {
 
     private final MockHttpServletRequest request = new MockHttpServletRequest("POST", "/work");
@@ -51,7 +51,7 @@ class BranchesResponseTest {
     }
 
     @Test
-    void theLengthOfABodyThatIsNotSentIsTold() throws Exception {
+    void declaredLengthIsKeptWithoutABody() throws Exception {
         serve((received, answer) -> {
             answer.setStatus(304);
             answer.setHeader("Content-Length", "1234");
@@ -62,7 +62,7 @@ class BranchesResponseTest {
     }
 
     @Test
-    void theLengthOfABodyThatIsSentIsItsOwn() throws Exception {
+    void actualLengthIsUsedWithABody() throws Exception {
         serve((received, answer) -> {
             answer.setContentLength(1234);
             answer.getWriter().write("four");
@@ -73,7 +73,7 @@ class BranchesResponseTest {
     }
 
     @Test
-    void noRedirectGoesOutBeforeUnseenWorkIsJudged() throws Exception {
+    void noRedirectIsSentBeforeUntrackedWorkIsChecked() throws Exception {
         serve((received, answer) -> {
             AsyncContext work = received.startAsync();
             answer.sendRedirect("/elsewhere");
@@ -86,7 +86,7 @@ class BranchesResponseTest {
     }
 
     @Test
-    void aRedirectPassesWhatIsAroundUs() throws Exception {
+    void redirectPassesThroughOuterFilters() throws Exception {
         request.addHeader("X-Forwarded-Host", "shop.example");
         request.addHeader("X-Forwarded-Proto", "https");
         serve((received, answer) -> answer.sendRedirect("/elsewhere"), new ForwardedHeaderFilter());

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.ResponseEntity;
 
-/** Which orders are taken, from whom, and what is answered. */
+/** Tests which callback orders are accepted, from which senders, and the responses to them. */
 class CallbacksTest {
 
     private static final String ID = "01JD7V9K2M3N4P5Q6R7S8T9VWX";
@@ -78,7 +78,7 @@ class CallbacksTest {
     }
 
     @Test
-    void anOrderIsCarriedOutAndAnsweredBranchByBranch() {
+    void orderIsExecutedWithAResultPerBranch() {
         ResponseEntity<byte[]> answer = call(order("main", 1, ""));
 
         assertThat(answer.getStatusCode().value()).isEqualTo(200);
@@ -89,14 +89,14 @@ class CallbacksTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Bearer other", "secret", ""})
-    void whoeverLacksTheTokenIsTurnedAway(String authorization) {
+    void rejectsAWrongToken(String authorization) {
         assertThat(call(authorization, order("main", 1, "")).getStatusCode().value())
                 .isEqualTo(401);
         assertThat(done).isEmpty();
     }
 
     @Test
-    void eachOfTheTokensIsGood() {
+    void acceptsEachConfiguredToken() {
         for (String token : List.of("secret", "next")) {
             assertThat(call("Bearer " + token, order("main", 1, ""))
                             .getStatusCode()
@@ -106,7 +106,7 @@ class CallbacksTest {
     }
 
     @Test
-    void whoeverNamesNoTokenIsTurnedAwayUnlessNoneIsWanted() {
+    void rejectsAMissingTokenUnlessNoneIsRequired() {
         assertThat(call(null, order("main", 1, "")).getStatusCode().value()).isEqualTo(401);
 
         assertThat(new Callbacks("main", null, phaseTwo)
@@ -117,7 +117,7 @@ class CallbacksTest {
     }
 
     @Test
-    void whatIsNoOrderIsSaidToBeNone() {
+    void rejectsAMalformedOrder() {
         assertThat(call("").getStatusCode().value()).isEqualTo(400);
         assertThat(call("{}").getStatusCode().value()).isEqualTo(400);
         assertThat(call("[").getStatusCode().value()).isEqualTo(400);
@@ -125,13 +125,13 @@ class CallbacksTest {
     }
 
     @Test
-    void anOrderOfAnotherClusterIsNotCarriedOut() {
+    void orderOfAnotherClusterIsNotExecuted() {
         assertThat(call(order("other", 1, "")).getStatusCode().value()).isEqualTo(409);
         assertThat(done).isEmpty();
     }
 
     @Test
-    void anOrderHasItsBounds() {
+    void enforcesTheLimitsOfAnOrder() {
         assertThat(call(order("main", Limits.MAX_CALLBACK_BRANCHES, ""))
                         .getStatusCode()
                         .value())
@@ -147,7 +147,7 @@ class CallbacksTest {
     }
 
     @Test
-    void whatIsHeldHereUnderTheNameOfAnotherInstanceEnds() {
+    void branchHeldHereUnderAnotherInstancesNameIsEnded() {
         call(order("main", 1, ",\"instance\":\"bank-7\""));
         assertThat(done).containsExactly("DISOWN 1", "COMMIT 1");
 

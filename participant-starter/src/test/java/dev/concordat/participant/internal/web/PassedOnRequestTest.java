@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
-/** Which calls are passed on, and what of them reaches the instance that holds their local transaction. */
+/** Tests which calls are forwarded, and which of their parts reach the instance that holds their local transaction. */
 @Timeout(20)
 class PassedOnRequestTest {
 
@@ -103,7 +103,7 @@ class PassedOnRequestTest {
         return new MockHttpServletRequest("POST", "/write/b");
     }
 
-    /** One whose length is not known beforehand, as in chunks or by HTTP/2. */
+    /** Creates a request whose length is not known in advance, as with chunked encoding or HTTP/2. */
     private static MockHttpServletRequest ofUnknownLength(String body) {
         MockHttpServletRequest request = new MockHttpServletRequest("POST", "/write/b") {
             @Override
@@ -116,7 +116,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aBodyOfKnownLengthKeepsIt() throws IOException {
+    void bodyOfKnownLengthKeepsItsLength() throws IOException {
         MockHttpServletRequest request = request();
         request.setContent("four".getBytes(StandardCharsets.UTF_8));
 
@@ -124,7 +124,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aBodyInChunksIsPassedOnInChunks() throws IOException {
+    void chunkedBodyIsForwardedInChunks() throws IOException {
         MockHttpServletRequest request = ofUnknownLength("four");
         request.addHeader("Transfer-Encoding", "chunked");
 
@@ -132,7 +132,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aBodyThatCameByHttp2NeedNotSayHowLongItIs() throws IOException {
+    void http2BodyNeedsNoDeclaredLength() throws IOException {
         MockHttpServletRequest request = ofUnknownLength("four");
         request.setProtocol("HTTP/2.0");
 
@@ -140,12 +140,12 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void withoutALengthAndChunksThereIsNoBodyByHttp1() throws IOException {
+    void http1RequestWithoutLengthOrChunksHasNoBody() throws IOException {
         assertThat(heardOf(ofUnknownLength("four"))).contains("chunked=false").endsWith("body=");
     }
 
     @Test
-    void anEmptyBodyInChunksIsNone() throws IOException {
+    void emptyChunkedBodyCountsAsNoBody() throws IOException {
         MockHttpServletRequest request = ofUnknownLength("");
         request.addHeader("Transfer-Encoding", "chunked");
 
@@ -162,7 +162,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void queryAndHeadersGoAlongButNotThoseOfTheConnection() throws IOException {
+    void forwardsQueryAndHeadersExceptHopByHopHeaders() throws IOException {
         MockHttpServletRequest request = request();
         request.setQueryString("a=1&b=2");
         request.addHeader("X-Many", "one");
@@ -177,7 +177,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aHeaderThatIsNoneButPartOfTheRequestLineIsNotPassedOn() throws IOException {
+    void pseudoHeadersAreNotForwarded() throws IOException {
         MockHttpServletRequest request = request();
         request.addHeader(":path", "/write/b");
 
@@ -186,7 +186,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void whereThisServiceHoldsByItselfACallIsPassedOnWithoutTheWish() throws IOException {
+    void serviceThatHoldsByConfigurationForwardsOnReturnCalls() throws IOException {
         mayHold = true;
 
         assertThat(answers(request(), HEADER.withPrepare(PrepareMode.ON_RETURN), base()))
@@ -195,7 +195,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void whatIsHeldHereIsHandledHere() throws IOException {
+    void locallyHeldTransactionIsHandledLocally() throws IOException {
         here = true;
 
         assertThat(answers(request(), HEADER, base())).isFalse();
@@ -203,7 +203,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aCallThatWasPassedOnAlreadyIsNotPassedOnAgain() throws IOException {
+    void forwardedCallIsNotForwardedAgain() throws IOException {
         assertThat(answers(request(), HEADER.passedOn("i-9", Duration.ofSeconds(1)), base()))
                 .isTrue();
 
@@ -213,7 +213,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aHolderOfWhichNobodyKnowsTheAddressIsNotCalled() throws IOException {
+    void holderWithAnUnknownUrlIsNotCalled() throws IOException {
         assertThat(answers(request(), HEADER, null)).isTrue();
 
         assertThat(response.getStatus()).isEqualTo(409);
@@ -221,7 +221,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void aWebSocketIsNotPassedOn() throws IOException {
+    void webSocketIsNotForwarded() throws IOException {
         MockHttpServletRequest request = request();
         request.addHeader("Upgrade", "WebSocket");
 
@@ -233,7 +233,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void anInterruptOnTheWayStaysSet() {
+    void interruptWhileForwardingStaysSet() {
         Thread.currentThread().interrupt();
 
         assertThatThrownBy(() -> answers(request(), HEADER, base()))
@@ -243,7 +243,7 @@ class PassedOnRequestTest {
     }
 
     @Test
-    void whoHoldsNothingKnowsOfNobody() {
+    void serviceThatHoldsNothingKnowsNoHolder() {
         assertThat(Holders.NONE.mayHold()).isFalse();
         assertThat(Holders.NONE.isHere(HEADER.transaction())).isFalse();
         assertThat(Holders.NONE.elsewhere(HEADER.transaction())).isEmpty();

@@ -21,7 +21,7 @@ import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
-/** How a refusal becomes an answer, whoever has wrapped it on its way. */
+/** Tests how a refusal becomes an HTTP response, however the exception was wrapped. */
 class RefusalAnswersTest {
 
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
@@ -61,7 +61,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void aCallOfATransactionGetsTheReasonInsteadOfWhatWasWritten() throws Exception {
+    void transactionalCallGetsTheReasonInsteadOfTheWrittenBody() throws Exception {
         inTransaction();
 
         filter(new ServletException(new IllegalStateException(conflict)));
@@ -76,7 +76,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void aCallOfATransactionIsToldToComeAgainWhereRoomIsShort() throws Exception {
+    void transactionalCallGetsRetryAfterOnOverload() throws Exception {
         inTransaction();
 
         filter(overload);
@@ -87,7 +87,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void anyOtherCallGetsTheErrorPageWhereTryingAgainMayHelp() throws Exception {
+    void otherCallGetsTheErrorPageWithRetryAfterOnOverload() throws Exception {
         filter(overload);
 
         assertThat(response.getStatus()).isEqualTo(503);
@@ -97,7 +97,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void whatIsNoRefusalOrCannotBeAnsweredAnyMoreGoesOn() throws Exception {
+    void rethrowsOtherExceptionsAndThoseAfterTheResponseIsSent() throws Exception {
         assertThatThrownBy(() -> filter(conflict)).isSameAs(conflict);
         inTransaction();
         assertThatThrownBy(() -> filter(other)).isSameAs(other);
@@ -107,7 +107,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void whatGoesWellPasses() throws Exception {
+    void successfulRequestPassesThrough() throws Exception {
         MockFilterChain chain = new MockFilterChain();
 
         filter.doFilter(request, response, chain);
@@ -116,7 +116,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void aRefusalOfWorkThatIsDispatchedAgainIsAnsweredToo() throws Exception {
+    void refusalInARedispatchAlsoGetsAResponse() throws Exception {
         inTransaction();
         request.setDispatcherType(DispatcherType.ASYNC);
         request.setAsyncStarted(true);
@@ -127,7 +127,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void aHandlerOfTheApplicationDoesNotHideIt() throws Exception {
+    void applicationsExceptionHandlerDoesNotHideARefusal() throws Exception {
         inTransaction();
 
         assertThat(resolver.resolveException(request, response, null, new IllegalStateException(conflict)))
@@ -139,7 +139,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void whatIsTheApplicationsOwnAffairIsLeftToIt() throws Exception {
+    void applicationExceptionsAreLeftToTheApplication() throws Exception {
         assertThat(resolver.resolveException(request, response, null, conflict)).isNull();
         inTransaction();
         assertThat(resolver.resolveException(request, response, null, other)).isNull();
@@ -149,7 +149,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void causesThatGoRoundInACircleHaveAnEnd() {
+    void cyclicCauseChainTerminates() {
         RuntimeException first = new RuntimeException("first");
         RuntimeException second = new RuntimeException("second", first);
         first.initCause(second);
@@ -159,7 +159,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void manyRefusalsAreOneLineNowAndThen() {
+    void refusalLoggingIsRateLimited() {
         RefusalLog told = new RefusalLog();
 
         for (int i = 0; i < 3; i++) {
@@ -174,7 +174,7 @@ class RefusalAnswersTest {
     }
 
     @Test
-    void whoTakesNoPartTurnsCallsOfATransactionAwayAndNoOthers() throws Exception {
+    void nonParticipantRejectsOnlyTransactionalCalls() throws Exception {
         NoParticipantFilter none = new NoParticipantFilter();
         MockFilterChain passed = new MockFilterChain();
         none.doFilter(request, response, passed);

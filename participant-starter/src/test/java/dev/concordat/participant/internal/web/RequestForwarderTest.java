@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
 
-/** A call on its way to the instance that holds what it belongs to, and what may happen to it there. */
+/** Tests forwarding a call to the instance that holds its transaction, and the failures on the way. */
 @Timeout(20)
 class RequestForwarderTest {
 
@@ -36,7 +36,7 @@ class RequestForwarderTest {
     private final MockHttpServletRequest request = new MockHttpServletRequest("POST", "/write/b");
     private final MockHttpServletResponse response = new MockHttpServletResponse();
 
-    /** What the holder does with a connection. */
+    /** The holder's handling of a connection. */
     private interface Holding {
         void on(Socket connection) throws IOException;
     }
@@ -87,7 +87,7 @@ class RequestForwarderTest {
     }
 
     @Test
-    void theHoldersAnswerGoesBackAsItIs() throws Exception {
+    void holdersResponseIsReturnedUnchanged() throws Exception {
         String heard = passedOnTo(connection -> say(
                 connection,
                 "HTTP/1.1 201 Created\r\nContent-Length: 2\r\nX-Two: a\r\nX-Two: b\r\n"
@@ -101,7 +101,7 @@ class RequestForwarderTest {
     }
 
     @Test
-    void anAnswerThatIsLostOnItsWayPromisesNothing() throws Exception {
+    void lostResponseDoesNotClaimThatNothingWasDone() throws Exception {
         passedOnTo(connection -> {});
 
         assertThat(response.getStatus()).isEqualTo(502);
@@ -111,7 +111,7 @@ class RequestForwarderTest {
     }
 
     @Test
-    void aHolderThatCannotBeReachedHasDoneNothing() throws IOException {
+    void unreachableHolderHasDoneNothing() throws IOException {
         int nobody;
         try (ServerSocket closed = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             nobody = closed.getLocalPort();
@@ -124,7 +124,7 @@ class RequestForwarderTest {
     }
 
     @Test
-    void aRequestThatCannotBePassedOnHasDoneNothing() throws IOException {
+    void requestThatCannotBeForwardedHasDoneNothing() throws IOException {
         request.setQueryString("broken=%");
 
         assertThat(answers(URI.create(ClosedPort.URL))).isTrue();
@@ -134,7 +134,7 @@ class RequestForwarderTest {
     }
 
     @Test
-    void withoutTheWishNobodyIsLookedFor() throws IOException {
+    void onReturnCallLooksUpNoHolder() throws IOException {
         TransactionHeader plain = HEADER.withPrepare(PrepareMode.ON_RETURN);
 
         assertThat(new RequestForwarder("i-8", heldAt(null)).answers(request, response, plain))

@@ -33,7 +33,10 @@ import org.springframework.mock.web.MockHttpServletResponse;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Whatever a caller or a false coordinator sends, a participant takes it or refuses it by a problem, and never fails. */
+/**
+ * Tests that a participant accepts or rejects with a problem response any input from a caller or a fake coordinator,
+ * and never fails.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class WebFuzzTest {
 
@@ -82,7 +85,7 @@ class WebFuzzTest {
     };
 
     private interface Check {
-        /** Whether the input was taken. */
+        /** Returns whether the input was accepted. */
         boolean accepts(String input, RandomGenerator random) throws Exception;
     }
 
@@ -108,7 +111,7 @@ class WebFuzzTest {
         });
     }
 
-    /** What a local transaction of the call needs: a name in the database, with what is left of the timeout. */
+    /** Builds the gid that a local transaction of the call needs, which includes the remaining timeout. */
     private static boolean worked() {
         BranchScope scope = BranchScope.current().orElseThrow();
         BranchKey key = new BranchKey(scope.transaction(), scope.book().openLocal());
@@ -119,7 +122,7 @@ class WebFuzzTest {
     }
 
     @Test
-    void anyCallbackIsCarriedOutOrRefused() {
+    void anyCallbackIsExecutedOrRefused() {
         List<BranchKey> ordered = new ArrayList<>();
         try (PhaseTwo phaseTwo = new PhaseTwo(new Recording(ordered), 1, Duration.ofMinutes(1))) {
             Callbacks controller = new Callbacks("c", null, phaseTwo);
@@ -177,7 +180,7 @@ class WebFuzzTest {
         }
     }
 
-    /** Up to three pieces lost, doubled or put in. */
+    /** Deletes, duplicates or inserts up to three pieces. */
     private static String mutated(String right, RandomGenerator random) {
         StringBuilder text = new StringBuilder(right);
         for (int i = random.nextInt(4); i > 0; i--) {
@@ -195,7 +198,7 @@ class WebFuzzTest {
         return text.toString();
     }
 
-    /** A resource that does at once what it is told. */
+    /** A resource that executes every order immediately. */
     private record Recording(List<BranchKey> ordered) implements BranchResource {
 
         @Override

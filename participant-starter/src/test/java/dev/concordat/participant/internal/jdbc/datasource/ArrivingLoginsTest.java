@@ -36,7 +36,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Which connections phase two has while those of the application change, and what people are told. */
+/** Tests which connections phase two uses while the application's connections change, and the related log messages. */
 @ExtendWith(OutputCaptureExtension.class)
 class ArrivingLoginsTest {
 
@@ -83,14 +83,14 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void howMuchCanBeHeldOpenGoesByTheApplicationsPool() {
+    void heldTransactionLimitFollowsTheApplicationsPoolSize() {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
 
         assertThat(sizes).containsExactly(7);
     }
 
     @Test
-    void aWrapperOfItNeedsNoFurtherConnections() {
+    void wrapperOfAKnownPoolNeedsNoFurtherConnections() {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
 
         arrivals.arrive("again", new DelegatingDataSource(pool), DataSourceRole.TAKES_PART);
@@ -99,7 +99,7 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void onceItIsThereNobodyWaitsForItsDatabase() {
+    void registeredDataSourceIsNoLongerAwaited() {
         databases.expect("orders");
 
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
@@ -109,7 +109,7 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void aDatabaseThatStaysOutOfReachIsWarnedOfOnce(CapturedOutput output) {
+    void unreachableDatabaseIsWarnedAboutOnce(CapturedOutput output) {
         server.fails("pg_database d", "08006");
 
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
@@ -119,7 +119,7 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void itsConnectionsEndWithTheApplication() {
+    void phaseTwoConnectionsCloseWithTheApplication() {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
         HikariDataSource own = phaseTwo(arrivals.members().get(0));
 
@@ -130,7 +130,7 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void aFormerLoginThatIsLetInNoMoreLeavesWithItsConnections() {
+    void rejectedFormerLoginIsRemovedWithItsConnections() {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
         DataSourceRegistry.Member former = arrivals.members().get(0);
         pool.setCredentials(Credentials.of("next", "secret"));
@@ -146,7 +146,7 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void whatTakesPartIsToldAtTheStart(CapturedOutput output) {
+    void logsParticipatingDataSourcesAtStartup(CapturedOutput output) {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
         arrivals.arrive("tenant", pool, DataSourceRole.ENLISTED_BELOW);
         arrivals.arrive("tenant", pool, DataSourceRole.EXCLUDED);
@@ -158,14 +158,14 @@ class ArrivingLoginsTest {
     }
 
     @Test
-    void withoutAnyThatIsToldToo(CapturedOutput output) {
+    void logsWhenNoDataSourceParticipates(CapturedOutput output) {
         arrivals.examine();
 
         assertThat(output).contains("dataSources=none, databases=[]");
     }
 
     @Test
-    void aDatabaseOfAnotherKindIsNamed() {
+    void unsupportedDatabaseProductIsReported() {
         DataSource other = new DriverManagerDataSource("jdbc:h2:mem:arriving", "sa", "");
 
         assertThatThrownBy(() -> arrivals.arrive("orders", other, DataSourceRole.TAKES_PART))

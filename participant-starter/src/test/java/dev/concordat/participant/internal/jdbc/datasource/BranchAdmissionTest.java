@@ -30,7 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessResourceFailureException;
 
-/** Whether a branch may begin is known before it is known where. */
+/** Tests the check whether a branch may begin, which runs before the branch's database is known. */
 class BranchAdmissionTest {
 
     private static final DatabaseIdentity HERE = new DatabaseIdentity("server", 1);
@@ -58,14 +58,14 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void withoutASlotNoneBegins() {
+    void rejectsABranchWithoutASlot() {
         when(slots.refusal(eq(List.of(HERE)), anyInt())).thenReturn("full");
 
         assertThat(admission.refusal(scope)).isEqualTo("full");
     }
 
     @Test
-    void workThatJoinsWhatIsHeldOpenNeedsNoSlot() {
+    void workThatJoinsAHeldTransactionNeedsNoSlot() {
         when(slots.refusal(any(), anyInt())).thenReturn("full");
         when(held.holds(scope.transaction())).thenReturn(true);
 
@@ -73,7 +73,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void whereNoCoordinatorIsNoneBeginsWhateverTheSlots() {
+    void rejectsABranchWithoutACoordinatorRegardlessOfSlots() {
         when(contact.refusal()).thenReturn("nobody is there");
 
         assertThat(admission.refusal(scope)).isEqualTo("nobody is there");
@@ -81,7 +81,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void ofADatabaseThatWasNotReachedYetNobodyKnowsThatItIsFull() {
+    void databaseNotYetReachedIsNotConsideredFull() {
         when(slots.refusal(any(), anyInt())).thenReturn("full");
         when(orders.database().introduction()).thenReturn(Optional.empty());
 
@@ -105,7 +105,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void whatIsFoundPreparedTellsWhetherSomethingOfOursWaits() {
+    void checkPassesThePreparedTransactionsToTheDatabase() {
         when(orders.database().introduction()).thenReturn(Optional.empty());
         when(orders.doctor().examine()).thenReturn(vitals());
 
@@ -118,7 +118,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void whoeverGivesOutSlotsLearnsFromEachLook() {
+    void slotGateIsUpdatedByEachCheck() {
         when(orders.doctor().examine()).thenReturn(vitals());
         BranchAdmission learning = new BranchAdmission(
                 contact, new SlotGate(new SlotGate.Bounds(8, Duration.ZERO, Duration.ZERO)), () -> List.of(orders));
@@ -131,7 +131,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void slotsAreLookedForWhereSomebodyWaits() throws InterruptedException {
+    void pollsSlotsWhileABranchIsWaiting() throws InterruptedException {
         admission.lookForSlots();
 
         verify(slots).awaitShortage();
@@ -139,7 +139,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void aDatabaseThatIsAwayIsNoReasonToStopLooking() {
+    void unreachableDatabaseDoesNotStopThePolling() {
         doThrow(new DataAccessResourceFailureException("away")).when(slots).glance(any(), any());
 
         admission.lookForSlots();
@@ -148,7 +148,7 @@ class BranchAdmissionTest {
     }
 
     @Test
-    void whoIsStoppedWhileNobodyWaitsLooksNowhere() throws InterruptedException {
+    void interruptWhileIdleSkipsThePoll() throws InterruptedException {
         doThrow(new InterruptedException()).when(slots).awaitShortage();
 
         admission.lookForSlots();

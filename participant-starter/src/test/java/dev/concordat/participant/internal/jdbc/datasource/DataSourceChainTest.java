@@ -17,7 +17,7 @@ import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 
-/** What stands below a DataSource, as far as it can be seen without a connection. */
+/** Tests finding the targets behind a DataSource without opening a connection. */
 class DataSourceChainTest {
 
     private final DataSource plain = new DriverManagerDataSource();
@@ -40,14 +40,14 @@ class DataSourceChainTest {
     }
 
     @Test
-    void whatWrapsOneOfOursEnlists() {
+    void wrapperOfAnEnlistingDataSourceEnlists() {
         assertThat(DataSourceChain.enlists(new DelegatingDataSource(ours))).isTrue();
         assertThat(DataSourceChain.enlists(new DelegatingDataSource(plain))).isFalse();
         assertThat(DataSourceChain.enlists(new DelegatingDataSource())).isFalse();
     }
 
     @Test
-    void soDoesWhatSaysThatItWrapsOne() throws SQLException {
+    void dataSourceThatUnwrapsToAnEnlistingOneEnlists() throws SQLException {
         DataSource telling = mock();
         when(telling.isWrapperFor(EnlistingDataSource.class)).thenReturn(true);
 
@@ -55,14 +55,14 @@ class DataSourceChainTest {
     }
 
     @Test
-    void whatChoosesAmongSeveralEnlistsWhereAllOfThemDo() {
+    void routingDataSourceEnlistsIfAllTargetsDo() {
         assertThat(DataSourceChain.enlists(routing(Map.of("a", ours), ours))).isTrue();
         assertThat(DataSourceChain.enlists(routing(Map.of("a", ours), plain))).isFalse();
         assertThat(DataSourceChain.enlists(routing(Map.of(), null))).isFalse();
     }
 
     @Test
-    void theBottomIsNamedByTheBeanAndTheKeyOfTheTarget() {
+    void targetIsNamedByBeanAndLookupKey() {
         DataSource routing = routing(Map.of("a", new DelegatingDataSource(plain)), other);
 
         assertThat(DataSourceChain.leaves("tenants", new DelegatingDataSource(routing)))
@@ -70,13 +70,13 @@ class DataSourceChainTest {
     }
 
     @Test
-    void whatIsReachedTwiceIsNamedOnce() {
+    void targetReachedTwiceIsListedOnce() {
         assertThat(DataSourceChain.leaves("tenants", routing(Map.of("a", plain), plain)))
                 .containsExactly(Map.entry("tenants[a]", plain));
     }
 
     @Test
-    void aPoolIsFoundInWhatSaysThatItWrapsIt() {
+    void poolIsFoundByUnwrapping() {
         try (HikariDataSource pool = new HikariDataSource()) {
             assertThat(DataSourceChain.bottom(new DelegatingDataSource(pool))).isSameAs(pool);
             assertThat(DataSourceChain.bottom(plain)).isSameAs(plain);
@@ -84,7 +84,7 @@ class DataSourceChainTest {
     }
 
     @Test
-    void whatThrowsInsteadOfSayingNoWrapsNothing() {
+    void dataSourceThatThrowsOnUnwrapWrapsNothing() {
         DataSource rude = new DelegatingDataSource(plain) {
             @Override
             public boolean isWrapperFor(Class<?> type) throws SQLException {

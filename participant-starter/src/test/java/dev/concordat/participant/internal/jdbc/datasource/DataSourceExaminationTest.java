@@ -20,7 +20,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** At the end of the start every DataSource that can take part has been made. */
+/** Tests that every DataSource that can participate has been created by the end of startup. */
 @ExtendWith(OutputCaptureExtension.class)
 class DataSourceExaminationTest {
 
@@ -44,7 +44,7 @@ class DataSourceExaminationTest {
     }
 
     @Test
-    void lazyOnesAreMadeUnlessTheyAreExcludedOrOfNobodyYet() {
+    void createsLazyDataSourcesExceptExcludedOnesAndPrototypes() {
         register("orders", BeanDefinition.SCOPE_SINGLETON);
         register("reports", BeanDefinition.SCOPE_SINGLETON);
         register("each time", BeanDefinition.SCOPE_PROTOTYPE);
@@ -56,7 +56,7 @@ class DataSourceExaminationTest {
     }
 
     @Test
-    void oneWhoseScopeIsNotThereIsExpectedByTheNameThatItsUsersKnow(CapturedOutput output) {
+    void dataSourceOfAnInactiveScopeIsExpectedByItsProxyName(CapturedOutput output) {
         register("scopedTarget.tenant", "session");
 
         examine(null);
@@ -66,7 +66,7 @@ class DataSourceExaminationTest {
     }
 
     @Test
-    void aNameThatExcludesNothingIsWarnedOf(CapturedOutput output) {
+    void warnsAboutAnExclusionThatMatchesNothing(CapturedOutput output) {
         register("reports", BeanDefinition.SCOPE_SINGLETON);
 
         examine(null, "reports", "report");
@@ -75,7 +75,7 @@ class DataSourceExaminationTest {
     }
 
     @Test
-    void theOnlyOneMustBeADataSource() {
+    void configuredBeanMustBeADataSource() {
         beans.registerSingleton("orders", "a text");
 
         assertThatThrownBy(() -> examine("orders"))
@@ -85,7 +85,7 @@ class DataSourceExaminationTest {
     }
 
     @Test
-    void theOnlyOneThatIsThereIsFine() {
+    void createsOnlyTheConfiguredDataSource() {
         register("orders", BeanDefinition.SCOPE_SINGLETON);
         register("others", BeanDefinition.SCOPE_SINGLETON);
 

@@ -32,7 +32,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 
-/** What becomes of a DataSource that takes part, by where it leads. */
+/** Tests how a participating DataSource is registered, depending on the database that it connects to. */
 class DataSourceRegistryTest {
 
     private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
@@ -65,7 +65,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void whatIsPreparedIsEndedAtOnceAndTheFenceIsMadeWhenTheMigrationsHaveRun() {
+    void recoversImmediatelyAndCreatesTheFenceAfterMigrations() {
         arrive("orders", orders);
         assertThat(events).containsExactly("start orders");
 
@@ -76,7 +76,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void aPoolerThatSharesTheServersSessionsStopsTheStart() {
+    void poolerThatSharesServerSessionsFailsStartup() {
         ScriptedDatabase shared =
                 new ScriptedDatabase("app").isPooled().leadsTo(1, "app", false).says(PROCESS, 21);
 
@@ -89,7 +89,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void oneThatChangesTheSessionOfAClientDoesTooAndOneThatKeepsItDoesNot() {
+    void poolerFailsStartupOnlyIfItSwitchesSessions() {
         ScriptedDatabase inTurns = new ScriptedDatabase("app").isPooled().leadsTo(1, "app", false);
         inTurns.says(PROCESS, 23)
                 .once()
@@ -107,14 +107,14 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void whereNoPoolerIsNobodyAsksForOne() {
+    void skipsThePoolerCheckWithoutAPooler() {
         arrive("orders", orders);
 
         assertThat(orders.sent()).noneMatch(sql -> sql.contains(PROCESS));
     }
 
     @Test
-    void aPoolerThatDoesNotAnswerStopsNoStart() {
+    void unresponsivePoolerDoesNotFailStartup() {
         arrive(
                 "orders",
                 new ScriptedDatabase("app").isPooled().leadsTo(1, "app", false).fails(PROCESS, "08006"));
@@ -123,7 +123,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void oneThatComesLaterIsExaminedAsItComes() {
+    void lateDataSourceIsCheckedOnRegistration() {
         arrivals.examine();
 
         arrive("orders", orders);
@@ -132,7 +132,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void aWrapperOfWhatIsKnownAddsNothing() {
+    void wrapperOfAKnownDataSourceAddsNothing() {
         arrive("orders", orders);
 
         arrivals.arrive("again", new DelegatingDataSource(orders), DataSourceRole.TAKES_PART);
@@ -141,7 +141,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void whatOnlyPassesOnOrIsExcludedIsNoDatabase() {
+    void delegatingOrExcludedDataSourceAddsNoDatabase() {
         arrivals.arrive("passes on", orders, DataSourceRole.ENLISTED_BELOW);
         arrivals.arrive("excluded", orders, DataSourceRole.EXCLUDED);
 
@@ -149,7 +149,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void aSecondWayToADatabaseLeavesUnlessItIsAnotherRole() {
+    void duplicateDataSourceIsDroppedUnlessItsRoleDiffers() {
         arrive("orders", orders);
         arrive("same", new ScriptedDatabase("app").leadsTo(1, "app", false));
         arrive("other role", new ScriptedDatabase("owner").leadsTo(1, "owner", false));
@@ -188,7 +188,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void aSecondDataSourceIsNoCloneBecauseTheServerHasRestarted() {
+    void serverRestartDoesNotMakeASecondDataSourceAClone() {
         arrive("orders", orders);
         orders.startedAt(5).leadsTo(1, "app", false);
 
@@ -199,7 +199,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void oneThatIsOutOfReachIsMetWhenItIsBack() {
+    void unreachableDatabaseIsRegisteredWhenItReturns() {
         orders.fails("pg_database d", "08006");
         arrive("orders", orders);
         arrivals.examine();
@@ -214,7 +214,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void oneThatIsBackBeforeTheStartEndsIsMetThen() {
+    void databaseThatReturnsDuringStartupIsRegisteredThen() {
         orders.fails("pg_database d", "08006");
         arrive("orders", orders);
         orders.leadsTo(1, "app", false);
@@ -225,7 +225,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void oneThatCannotPrepareStopsTheStartAndIsNamed() {
+    void databaseThatCannotPrepareFailsStartupAndIsNamed() {
         arrive("orders", orders.hasSlots(0));
 
         assertThatThrownBy(arrivals::examine)
@@ -235,7 +235,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void oneThatIsUnfitWhenItIsBackStopsNothing() {
+    void databaseThatReturnsUnfitDoesNotStopTheService() {
         orders.fails("pg_database d", "08006");
         arrive("orders", orders);
         arrivals.examine();
@@ -247,7 +247,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void aDatabaseThatCannotBeLookedAtKeepsNoOtherFromIt() {
+    void failedCheckOfOneDatabaseDoesNotSkipTheOthers() {
         ScriptedDatabase stock =
                 new ScriptedDatabase("app").leadsTo(2, "app", false).hasSlots(10);
         arrive("orders", orders);
@@ -260,7 +260,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void whatIsHeldOpenEndsWithTheApplication() {
+    void heldTransactionsEndWithTheApplication() {
         arrive("orders", orders);
 
         arrivals.destroy();
@@ -275,9 +275,9 @@ class DataSourceRegistryTest {
         return pool;
     }
 
-    /** A scope that is refreshed closes its pool and makes another one. */
+    /** A refreshed scope closes its pool and creates a new one. */
     @Test
-    void aPoolThatTakesThePlaceOfAClosedOneStays() {
+    void poolThatReplacesAClosedOneIsKept() {
         HikariDataSource closed = pool(orders, "app");
         arrivals.arrive("closed", closed, DataSourceRole.TAKES_PART);
         closed.close();
@@ -291,7 +291,7 @@ class DataSourceRegistryTest {
         }
     }
 
-    /** In a global transaction, on a connection that leads there. */
+    /** Works in a global transaction, on a connection to the given database. */
     private void work(ScriptedDatabase database) throws SQLException {
         BranchEnlistment enlistment = new BranchEnlistment(
                 () -> new BranchSettings(OWNER, Duration.ofSeconds(1), false), () -> databases, DeferredCallbacks::new);
@@ -310,9 +310,9 @@ class DataSourceRegistryTest {
         }
     }
 
-    /** Such as a login for each week, all of which become one role. */
+    /** For example weekly logins that all switch to the same role. */
     @Test
-    void aLoginThatWorksAsTheSameRoleNeedsNoFurtherConnections() throws SQLException {
+    void loginWithTheSameRoleNeedsNoFurtherConnections() throws SQLException {
         try (HikariDataSource pool = pool(orders, "app")) {
             arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
             pool.setCredentials(Credentials.of("next", "secret"));
@@ -329,7 +329,7 @@ class DataSourceRegistryTest {
     }
 
     @Test
-    void aLoginThatChangesGetsConnectionsBesideTheFormerOnes() throws SQLException {
+    void changedLoginGetsConnectionsAlongsideTheFormerOnes() throws SQLException {
         try (HikariDataSource pool = pool(orders, "app")) {
             arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
             pool.setCredentials(Credentials.of("next", "secret"));

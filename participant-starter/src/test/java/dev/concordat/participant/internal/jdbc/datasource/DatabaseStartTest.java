@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a start does to a database before the application does anything, and when its migrations have run. */
+/** Tests the startup work on a database, both before the application uses it and after its migrations. */
 class DatabaseStartTest {
 
     private static final String PRESENT = "to_regclass";
@@ -61,14 +61,14 @@ class DatabaseStartTest {
     }
 
     @Test
-    void theFenceIsMadeWhereItIsMissing() {
+    void createsAMissingFenceTable() {
         start.completeSchema(database);
 
         assertThat(made()).isOne();
     }
 
     @Test
-    void whoMakesItInMigrationsOfTheirOwnIsLeftAlone() {
+    void leavesTheFenceTableToTheApplicationsMigrations() {
         start = start(false);
 
         start.completeSchema(database);
@@ -77,7 +77,7 @@ class DatabaseStartTest {
     }
 
     @Test
-    void whoMayNotMakeItIsToldHowAndDoesNotStart() {
+    void missingCreatePrivilegeFailsStartupWithTheRemedy() {
         server.fails(MAKE, "42501");
 
         assertThatThrownBy(() -> start.completeSchema(database))
@@ -86,7 +86,7 @@ class DatabaseStartTest {
     }
 
     @Test
-    void whereItCannotBeMadeYetThatIsTriedAgainUntilItIs() {
+    void retriesCreatingTheFenceTableUntilItSucceeds() {
         server.fails(PRESENT, "08006").once();
 
         start.completeSchema(database);
@@ -95,7 +95,7 @@ class DatabaseStartTest {
     }
 
     @Test
-    void whatIsPreparedIsLookedAfterUntilTheApplicationRuns() {
+    void recoversPreparedBranchesUntilTheApplicationRuns() {
         start.begin(database, OWNER, () -> {});
         assertThat(start.isRunning()).isFalse();
         await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1);
@@ -107,13 +107,13 @@ class DatabaseStartTest {
     }
 
     private void isOver(String asked) {
-        // What was under way may still come.
+        // A query that was in flight may still arrive.
         long last = sent(asked) + 1;
         await().during(Duration.ofMillis(300)).atMost(Duration.ofSeconds(30)).until(() -> sent(asked) <= last);
     }
 
     @Test
-    void aStartThatFailsLeavesNothingRunning() {
+    void failedStartupLeavesNothingRunning() {
         server.fails(PRESENT, "08006");
         start.completeSchema(database);
         start.begin(database, OWNER, () -> {});
@@ -126,7 +126,7 @@ class DatabaseStartTest {
     }
 
     @Test
-    void oneThatIsFirstSeenWhenTheApplicationRunsIsLeftToThat() {
+    void skipsStartupRecoveryForADatabaseFoundAfterStartup() {
         start.start();
 
         start.begin(database, OWNER, () -> {});
@@ -135,7 +135,7 @@ class DatabaseStartTest {
     }
 
     @Test
-    void aStartThatIsEndedWhileABranchHoldsItsLocksGivesUpWhatWaitsForThem() {
+    void exitDuringStartupCancelsWorkBlockedByABranch() {
         AtomicInteger givenUp = new AtomicInteger();
         start.begin(database, OWNER, givenUp::incrementAndGet);
         await().atMost(Duration.ofSeconds(30)).until(() -> looks() > 1);
@@ -157,7 +157,7 @@ class DatabaseStartTest {
     }
 
     @Test
-    void whatTheRunningApplicationDoesIsNotGivenUp() {
+    void exitAfterStartupCancelsNoWork() {
         AtomicInteger givenUp = new AtomicInteger();
         server.answers("pg_prepared_xacts", "gid,prepared,tables", new Object[] {
             PREPARED.format(), 0L, new String[] {"account"}

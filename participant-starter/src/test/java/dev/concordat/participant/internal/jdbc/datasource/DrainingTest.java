@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** An ordered stop asks every database, and so does what goes on after it. */
+/** Tests that a graceful shutdown drains every database, and that a restart resumes each. */
 class DrainingTest {
 
     private static final Duration LONGEST = Duration.ofSeconds(5);
@@ -35,7 +35,7 @@ class DrainingTest {
     }
 
     @Test
-    void whatIsHeldOpenInEachHasItsTimeToEnd() {
+    void stopDrainsTheHeldTransactionsOfEachDatabase() {
         draining.stop();
 
         verify(orders).drain(LONGEST);
@@ -43,7 +43,7 @@ class DrainingTest {
     }
 
     @Test
-    void afterwardsEachTakesNewWorkAgain() {
+    void restartResumesEachDatabase() {
         draining.start();
 
         verify(orders).resume();

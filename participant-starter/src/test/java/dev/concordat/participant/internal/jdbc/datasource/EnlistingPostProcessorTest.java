@@ -16,7 +16,7 @@ import org.springframework.core.Ordered;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** What a DataSource is given out as, and who hears of it before. */
+/** Tests how a DataSource bean is wrapped, and that it is registered before it is exposed. */
 class EnlistingPostProcessorTest {
 
     private final StaticListableBeanFactory beans = new StaticListableBeanFactory();
@@ -32,7 +32,7 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void oneThatTakesPartIsKnownBeforeAnybodyHasIt() {
+    void participatingDataSourceIsRegisteredBeforeItIsExposed() {
         assertThat(givenOut(server, "orders")).isInstanceOf(EnlistingDataSource.class);
 
         verify(arrivals).arrive("orders", server, DataSourceRole.TAKES_PART);
@@ -41,7 +41,7 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void oneThatIsExcludedStaysAsItIs() {
+    void excludedDataSourceIsUnchanged() {
         assertThat(givenOut(server, "reports")).isSameAs(server);
 
         verify(arrivals).arrive("reports", server, DataSourceRole.EXCLUDED);
@@ -49,7 +49,7 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void anEmbeddedOneRefusesAndIsNoDatabaseOfPhaseTwo() {
+    void embeddedDataSourceRefusesWorkAndIsNotUsedInPhaseTwo() {
         DataSource embedded = new DriverManagerDataSource("jdbc:h2:mem:post-processor", "sa", "");
 
         assertThat(givenOut(embedded, "tests")).isInstanceOf(RefusingDataSource.class);
@@ -58,7 +58,7 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void whatAScopeHoldsTakesPartAndItsProxyPassesOn() {
+    void scopedTargetIsWrappedAndItsProxyIsNot() {
         beans.addBean("scopedTarget.tenant", server);
         DataSource proxy = new DelegatingDataSource();
 
@@ -70,7 +70,7 @@ class EnlistingPostProcessorTest {
     }
 
     @Test
-    void whatIsOursAlreadyIsNotWrappedAgain() {
+    void enlistingDataSourceIsNotWrappedAgain() {
         DataSource enlisting = new EnlistingDataSource(server, mock());
         DataSource refusing = new RefusingDataSource(server, "tests");
 
@@ -80,9 +80,9 @@ class EnlistingPostProcessorTest {
         verifyNoInteractions(arrivals);
     }
 
-    /** What others wrap around a DataSource is then inside of what takes part. */
+    /** The wrappers of other post-processors then end up inside the enlisting DataSource. */
     @Test
-    void itComesAfterAllOthers() {
+    void runsAfterAllOtherPostProcessors() {
         assertThat(processor.getOrder()).isEqualTo(Ordered.LOWEST_PRECEDENCE);
     }
 }

@@ -14,7 +14,7 @@ import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Whether a service has anything that could take part. */
+/** Tests whether a service has any DataSource that could participate. */
 @ExtendWith(OutputCaptureExtension.class)
 class EnlistmentStatusTest {
 
@@ -26,12 +26,12 @@ class EnlistmentStatusTest {
     }
 
     @Test
-    void withoutAnyDatabaseNothingIsImpossible() {
+    void participationIsPossibleWithoutAnyDatabase() {
         assertThat(takingPart.isImpossible()).isFalse();
     }
 
     @Test
-    void whereAllAreEmbeddedOrExcludedItIs() {
+    void participationIsImpossibleIfAllAreEmbeddedOrExcluded() {
         assertThat(takingPart.refusing("tests", embedded())).isInstanceOf(RefusingDataSource.class);
         assertThat(takingPart.isImpossible()).isTrue();
         takingPart.isLetOut("reports");
@@ -43,14 +43,14 @@ class EnlistmentStatusTest {
     }
 
     @Test
-    void excludingOneIsEnough() {
+    void participationIsImpossibleIfTheOnlyDataSourceIsExcluded() {
         takingPart.isLetOut("reports");
 
         assertThat(takingPart.isImpossible()).isTrue();
     }
 
     @Test
-    void thoseThatAreNotMadeYetAreMadeToFindOut() {
+    void createsPendingDataSourcesToDetermineTheStatus() {
         takingPart.isLetOut("reports");
         beans.registerBeanDefinition("orders", new RootBeanDefinition(DataSource.class, () -> {
             takingPart.takesPart("orders");
@@ -61,7 +61,7 @@ class EnlistmentStatusTest {
     }
 
     @Test
-    void anEmbeddedOneIsWarnedOfOnce(CapturedOutput output) {
+    void embeddedDataSourceIsWarnedAboutOnce(CapturedOutput output) {
         takingPart.refusing("tests", embedded());
         assertThat(output).contains("dataSource=tests");
         takingPart.refusing("tests", embedded());
@@ -71,7 +71,7 @@ class EnlistmentStatusTest {
     }
 
     @Test
-    void onlyWhatIsEmbeddedThroughoutIsEmbedded() {
+    void dataSourceIsEmbeddedOnlyIfAllTargetsAre() {
         assertThat(EnlistmentStatus.isEmbedded(List.of(embedded()))).isTrue();
         assertThat(EnlistmentStatus.isEmbedded(List.of())).isFalse();
         assertThat(EnlistmentStatus.isEmbedded(List.of(embedded(), mock()))).isFalse();

@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
-/** A pool whose login rotates leaves connections behind, as long as they are good for something. */
+/** Tests that the connections of a rotated login are kept as long as they are usable. */
 class FormerLoginsTest {
 
     private final DataSource orders = mock();
@@ -37,7 +37,7 @@ class FormerLoginsTest {
     }
 
     @Test
-    void aDataSourceIsStrangeIfNobodyLogsInAsItDoes() {
+    void findsDataSourcesWhoseCurrentLoginHasNoConnections() {
         Member left = former(orders);
         Member leftToo = former(orders);
         Member known = member(stock, false, false);
@@ -47,7 +47,7 @@ class FormerLoginsTest {
     }
 
     @Test
-    void aFormerLoginStaysAsLongAsItIsLetIn() throws SQLException {
+    void formerLoginIsKeptWhileTheServerAcceptsIt() throws SQLException {
         SQLException away = new SQLException("connection refused", "08001");
 
         assertThat(FormerLogins.retired(List.of(former(orders), refused(orders, away))))
@@ -55,7 +55,7 @@ class FormerLoginsTest {
     }
 
     @Test
-    void oneThatIsLetInNoMoreIsRetiredWhateverThePoolSaysAroundThat() throws SQLException {
+    void rejectedLoginIsRetiredEvenIfThePoolWrapsTheError() throws SQLException {
         SQLException pool = new SQLException(
                 "no connection",
                 new IllegalStateException(new SQLException("password authentication failed", "28P01")));
@@ -67,7 +67,7 @@ class FormerLoginsTest {
     }
 
     @Test
-    void ofManyTheOldestGo() {
+    void oldestLoginsAreRetiredBeyondTheLimit() {
         List<Member> all = IntStream.range(0, 10).mapToObj(i -> former(orders)).toList();
 
         assertThat(FormerLogins.retired(all)).isEqualTo(all.subList(0, 2));

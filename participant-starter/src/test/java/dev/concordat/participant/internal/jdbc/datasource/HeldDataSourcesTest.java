@@ -11,7 +11,7 @@ import org.springframework.jdbc.core.namedparam.NamedParameterJdbcTemplate;
 import org.springframework.jdbc.core.simple.JdbcClient;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Whatever a bean writes through is found, whichever library it has it from. */
+/** Tests finding the DataSources that a bean writes through, whichever library holds them. */
 class HeldDataSourcesTest {
 
     private static final DataSource SHARED = new DriverManagerDataSource();
@@ -19,12 +19,12 @@ class HeldDataSourcesTest {
     private final DataSource dataSource = new DriverManagerDataSource();
 
     @Test
-    void whatABeanTellsIsFound() {
+    void findsTheDataSourceThatABeanExposes() {
         assertThat(HeldDataSources.of(new JdbcTemplate(dataSource))).containsExactly(dataSource);
         assertThat(HeldDataSources.of(new Object())).isEmpty();
     }
 
-    /** As jOOQ's DSLContext has it. */
+    /** Mirrors the structure of jOOQ's DSLContext. */
     record Context(Configuration configuration) {}
 
     record Configuration(Provider connectionProvider) {}
@@ -32,12 +32,12 @@ class HeldDataSourcesTest {
     record Provider(DataSource dataSource) {}
 
     @Test
-    void theSettingsOfALibraryAreFollowed() {
+    void followsTheConfigurationOfALibrary() {
         assertThat(HeldDataSources.of(new Context(new Configuration(new Provider(dataSource)))))
                 .containsExactly(dataSource);
     }
 
-    /** As MyBatis' SqlSessionFactory has it. */
+    /** Mirrors the structure of MyBatis' SqlSessionFactory. */
     static final class Sessions {
 
         private final Environment environment = new Environment();
@@ -95,20 +95,20 @@ class HeldDataSourcesTest {
     }
 
     @Test
-    void theFieldsOfAnApplicationsClassAreLookedInto() {
+    void inspectsTheFieldsOfAnApplicationClass() {
         assertThat(HeldDataSources.of(new Orders(dataSource, SHARED)))
                 .containsExactly(SHARED, dataSource, dataSource, dataSource);
     }
 
     @Test
-    void behindAProxyAreTheFieldsOfItsTarget() {
+    void inspectsTheFieldsOfAProxysTarget() {
         ProxyFactory proxies = new ProxyFactory(new Repository(dataSource));
         proxies.setProxyTargetClass(true);
 
         assertThat(HeldDataSources.of(proxies.getProxy())).hasSize(3).containsOnly(dataSource);
     }
 
-    @SuppressWarnings("DoNotCallSuggester") // the starter must bear it when it does
+    @SuppressWarnings("DoNotCallSuggester") // the starter must tolerate the exception
     static final class Silent {
 
         public DataSource getDataSource() {
@@ -116,7 +116,7 @@ class HeldDataSourcesTest {
         }
     }
 
-    @SuppressWarnings("DoNotCallSuggester") // the starter must not
+    @SuppressWarnings("DoNotCallSuggester") // the starter must not call it
     static final class Factory {
 
         @Bean
@@ -126,7 +126,7 @@ class HeldDataSourcesTest {
     }
 
     @Test
-    void whoDoesNotTellHasNone() {
+    void ignoresFailingGettersAndBeanMethods() {
         assertThat(HeldDataSources.of(new Silent())).isEmpty();
         assertThat(HeldDataSources.of(new Factory())).isEmpty();
     }

@@ -21,7 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The sessions of the databases name an instance, and the coordinators know where it is. */
+/**
+ * Tests locating the instance that holds a transaction. Database sessions name the instance, and the coordinators know
+ * its URL.
+ */
 class HeldElsewhereTest {
 
     private static final TransactionId ID = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
@@ -54,26 +57,26 @@ class HeldElsewhereTest {
     }
 
     @Test
-    void anInstanceIsWhereItsCallbacksAreWithoutTheirPath() {
+    void instanceUrlIsTheCallbackUrlWithoutItsPath() {
         isRegistered("i-2", "http://bank-2:8080/concordat");
         assertThat(holders.elsewhere(ID)).contains(new Holder("i-2", URI.create("http://bank-2:8080")));
     }
 
     @Test
-    void anAddressOfAnotherFormIsTakenAsItIs() {
+    void urlOfAnotherFormIsUsedUnchanged() {
         isRegistered("i-2", "http://bank-2:8080/elsewhere");
         assertThat(holders.elsewhere(ID)).contains(new Holder("i-2", URI.create("http://bank-2:8080/elsewhere")));
     }
 
     @Test
-    void oneThatNobodyKnowsOrWhoseAddressCannotBeReadHasNone() {
+    void unknownInstanceOrMalformedUrlYieldsNoUrl() {
         assertThat(holders.elsewhere(ID)).contains(new Holder("i-2", null));
         isRegistered("i-2", "no address");
         assertThat(holders.elsewhere(ID)).contains(new Holder("i-2", null));
     }
 
     @Test
-    void whereAnInstanceWasReachedItIsLookedForFirst() {
+    void triesTheLastWorkingUrlOfAnInstanceFirst() {
         Holder reached = new Holder("i-2", URI.create("http://bank-2"));
 
         holders.isReached(reached);
@@ -83,21 +86,21 @@ class HeldElsewhereTest {
     }
 
     @Test
-    void withoutAMarkNobodyHoldsIt() {
+    void transactionWithoutAMarkedSessionHasNoHolder() {
         when(resource.holderElsewhere(ID)).thenReturn(Optional.empty());
 
         assertThat(holders.elsewhere(ID)).isEmpty();
     }
 
     @Test
-    void whatIsOpenInOneOfItsDatabasesIsHere() {
+    void transactionHeldInAnyOwnDatabaseIsLocal() {
         assertThat(holders.isHere(ID)).isFalse();
         when(held.holds(ID)).thenReturn(true);
         assertThat(holders.isHere(ID)).isTrue();
     }
 
     @Test
-    void onlyWhoPreparesOnRequestMayHoldUnasked() {
+    void onlyOnRequestModeHoldsWithoutTheCallersRequest() {
         assertThat(holders.mayHold()).isTrue();
         assertThat(holders(PrepareMode.ON_RETURN).mayHold()).isFalse();
     }

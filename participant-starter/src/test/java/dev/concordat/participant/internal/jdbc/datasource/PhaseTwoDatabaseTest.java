@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** Phase two gets to the database as the application does. No connection is made here. */
+/** Tests that phase two connects to the database as the application does. No connection is opened. */
 class PhaseTwoDatabaseTest {
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
@@ -44,7 +44,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void whatIsSetForTheApplicationsConnectionsHoldsForItsOwn() throws SQLException {
+    void copiesTheApplicationsConnectionSettings() throws SQLException {
         application.setDriverClassName("org.postgresql.Driver");
         application.setDataSourceClassName("org.postgresql.ds.PGSimpleDataSource");
         application.setDataSourceJNDI("java:orders");
@@ -78,7 +78,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void itsPoolIsSmallAndWaitsForNobodyLongerThanACallback() throws SQLException {
+    void poolIsSmallAndWaitsNoLongerThanACallback() throws SQLException {
         try (PhaseTwoDatabase database = database()) {
             HikariDataSource own = pool(database);
 
@@ -91,7 +91,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void aPasswordThatChangesIsFollowed() throws SQLException {
+    void followsAChangedPassword() throws SQLException {
         try (PhaseTwoDatabase database = database()) {
             application.setCredentials(Credentials.of("app", "changed"));
 
@@ -123,7 +123,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void aLoginThatOthersTakeOverStaysAsItWas() throws SQLException {
+    void keepsTheFormerLoginWhenAnotherPoolTakesTheNewOne() throws SQLException {
         try (PhaseTwoDatabase database = database()) {
             application.setCredentialsProvider(() -> Credentials.of("next", "new"));
             assertThat(database.hasAnotherLogin()).isTrue();
@@ -137,7 +137,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void aLoginThatNobodyTakesOverIsFollowed() throws SQLException {
+    void switchesToTheNewLoginWhenNoOtherPoolTakesIt() throws SQLException {
         try (PhaseTwoDatabase database = database()) {
             application.setCredentials(Credentials.of("next", "new"));
 
@@ -150,7 +150,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void itEndsAloneAndTheApplicationsPoolWhenThatIsAskedFor() throws SQLException {
+    void closesTheApplicationsPoolOnlyOnRequest() throws SQLException {
         PhaseTwoDatabase database = database();
 
         database.close();
@@ -163,7 +163,7 @@ class PhaseTwoDatabaseTest {
     }
 
     @Test
-    void whatIsNoPoolIsSharedWithTheApplication() throws SQLException {
+    void unpooledDataSourceIsSharedWithTheApplication() throws SQLException {
         DataSource plain = new DriverManagerDataSource();
         try (PhaseTwoDatabase database = new PhaseTwoDatabase("plain", plain, 3, PATIENCE)) {
             assertThat(database.dataSource()).isSameAs(plain);

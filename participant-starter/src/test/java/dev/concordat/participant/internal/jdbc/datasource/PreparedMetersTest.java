@@ -11,7 +11,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Of several databases the one with the fewest slots left is shown. */
+/** Tests that the meters show the database with the fewest free slots. */
 class PreparedMetersTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
@@ -27,7 +27,7 @@ class PreparedMetersTest {
     }
 
     @Test
-    void theTightestDatabaseIsShown() {
+    void showsTheDatabaseWithTheFewestFreeSlots() {
         DatabaseChecker.Vitals wide = new DatabaseChecker.Vitals(3, List.of(), true, true, 50);
         DatabaseChecker.Vitals tight = new DatabaseChecker.Vitals(4, List.of("a", "b"), true, true, 7);
         new PreparedMeters(() -> List.of(saw(wide), saw(null), saw(tight))).bindTo(registry);
@@ -38,7 +38,7 @@ class PreparedMetersTest {
     }
 
     @Test
-    void beforeADatabaseWasLookedAtThereIsNoNumber() {
+    void showsNoValueBeforeTheFirstCheck() {
         new PreparedMeters(() -> List.of(saw(null))).bindTo(registry);
 
         assertThat(shown(ParticipantMetric.SLOTS_USED)).isNaN();

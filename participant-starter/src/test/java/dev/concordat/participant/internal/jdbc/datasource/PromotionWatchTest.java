@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/** How often standbys are polled. */
+/** Tests how often standbys are polled. */
 class PromotionWatchTest {
 
     private final AtomicLong nanos = new AtomicLong();

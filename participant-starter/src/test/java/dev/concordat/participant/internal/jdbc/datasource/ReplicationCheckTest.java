@@ -6,7 +6,7 @@ import dev.concordat.participant.internal.recovery.Diagnosis;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which replication settings get a warning at startup. */
+/** Tests which replication settings cause a warning at startup. */
 class ReplicationCheckTest {
 
     @ParameterizedTest

@@ -24,7 +24,7 @@ import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** What writes past global transactions is found before it does. */
+/** Tests that beans whose writes would bypass global transactions are detected before they write. */
 @ExtendWith(OutputCaptureExtension.class)
 class StrayDataSourcesTest {
 
@@ -39,7 +39,7 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void aBeanThatWasMadeTooEarlyStopsTheStart() {
+    void beanCreatedTooEarlyFailsStartup() {
         beans.registerSingleton("orders", server);
 
         assertThatThrownBy(this::check)
@@ -49,7 +49,7 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void anEmbeddedOneIsOnlyWarnedOf(CapturedOutput output) {
+    void embeddedDataSourceOnlyCausesAWarning(CapturedOutput output) {
         beans.registerSingleton("tests", embedded);
         beans.registerSingleton("template", new JdbcTemplate(new DelegatingDataSource(embedded)));
         beans.registerSingleton("own", new JdbcTemplate(new DriverManagerDataSource("jdbc:h2:mem:own", "sa", "")));
@@ -63,7 +63,7 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void oneThatGivesNoConnectionIsOnlyWarnedOf(CapturedOutput output) {
+    void unreachableDataSourceOnlyCausesAWarning(CapturedOutput output) {
         beans.registerSingleton("template", new JdbcTemplate(outOfReach));
 
         check();
@@ -72,7 +72,7 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void whoWorksWithAnExcludedOneOrOneThatEnlistsIsFine(CapturedOutput output) {
+    void acceptsBeansWithAnExcludedOrEnlistingDataSource(CapturedOutput output) {
         beans.registerSingleton("reports", server);
         beans.registerSingleton("excluded", new JdbcTemplate(server));
         beans.registerSingleton("enlisting", new JdbcTemplate(new EnlistingDataSource(outOfReach, mock())));
@@ -83,7 +83,7 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void whatHandsOutConnectionsThatEnlistIsFineWhateverItIs() {
+    void acceptsAnyDataSourceThatReturnsEnlistingConnections() {
         DataSource silent = new AbstractDataSource() {
             @Override
             public Connection getConnection() throws SQLException {
@@ -101,16 +101,16 @@ class StrayDataSourcesTest {
     }
 
     @Test
-    void aBeanIsLetOutByItsNameToo() {
+    void beanCanBeExcludedByItsOwnName() {
         beans.registerSingleton("template", new JdbcTemplate(server));
 
         assertThatThrownBy(this::check).hasMessageContaining("'template'").hasMessageContaining("that is not a bean");
         check("template");
     }
 
-    /** Such as a pool's settings, by which nobody writes in a transaction. */
+    /** For example a pool's configuration, through which no transaction writes. */
     @Test
-    void whatNeverWritesInATransactionIsNotAsked() {
+    void skipsBeansThatNeverWriteInATransaction() {
         HikariConfig settings = new HikariConfig();
         settings.setDataSource(server);
         beans.registerSingleton("settings", settings);

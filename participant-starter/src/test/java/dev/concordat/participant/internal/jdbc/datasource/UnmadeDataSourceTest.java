@@ -21,7 +21,7 @@ import org.springframework.beans.factory.support.DefaultListableBeanFactory;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** A DataSource of a scope that is not there at start: nothing is concluded without its database. */
+/** Tests a DataSource whose scope is inactive at startup. No conclusion is drawn without its database. */
 class UnmadeDataSourceTest {
 
     private static final BranchKey KEY = new BranchKey(TransactionId.of(0, new byte[10]), new BranchId("1"));
@@ -51,7 +51,7 @@ class UnmadeDataSourceTest {
     }
 
     @Test
-    void aCommitComesAgainUntilItsDatabaseCanBeLookedAt() {
+    void commitIsRetriedUntilTheDatabaseCanBeChecked() {
         assertThat(databases.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.RETRY);
         assertThatThrownBy(() -> databases.carryOut(Order.PREPARE, KEY)).isInstanceOf(IllegalStateException.class);
         arrivals.arrive("tenant", new DriverManagerDataSource(), DataSourceRole.ENLISTED_BELOW);
@@ -64,7 +64,7 @@ class UnmadeDataSourceTest {
     }
 
     @Test
-    void anAbortDoesNotWaitForIt() {
+    void abortDoesNotWaitForTheDatabase() {
         assertThat(databases.carryOut(Order.ABORT, KEY).result()).isEqualTo(AbortResult.DONE);
     }
 }

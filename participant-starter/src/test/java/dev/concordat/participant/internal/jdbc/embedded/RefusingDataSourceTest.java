@@ -20,7 +20,7 @@ import org.springframework.boot.jdbc.EmbeddedDatabaseConnection;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** What an embedded database does, and does not do, for a global transaction. */
+/** Tests how an embedded database behaves inside and outside a global transaction. */
 class RefusingDataSourceTest {
 
     private final RefusingDataSource h2 = new RefusingDataSource(
@@ -37,7 +37,7 @@ class RefusingDataSourceTest {
     }
 
     @Test
-    void outsideOfGlobalTransactionsNothingIsDifferent() throws SQLException {
+    void behavesNormallyOutsideAGlobalTransaction() throws SQLException {
         JdbcTemplate jdbc = new JdbcTemplate(h2);
         jdbc.update("insert into note values (?)", "a");
         jdbc.batchUpdate("insert into note values ('b')", "insert into note values ('c')");
@@ -54,7 +54,7 @@ class RefusingDataSourceTest {
     }
 
     @Test
-    void insideOfOneAWriteIsRefusedAndTheTransactionCanOnlyAbort() {
+    void writeInAGlobalTransactionIsRejectedAndForcesAnAbort() {
         BranchScope.Binding bound = scope.bind();
         try {
             assertThatThrownBy(() -> new JdbcTemplate(h2).update("insert into note values ('a')"))
@@ -69,7 +69,7 @@ class RefusingDataSourceTest {
     }
 
     @Test
-    void aReadThatWritesIsRefusedAsEveryReadIs() {
+    void writingQueryIsRejectedLikeEveryQuery() {
         BranchScope.Binding bound = scope.bind();
         try {
             assertThatThrownBy(() -> new JdbcTemplate(h2)
@@ -82,7 +82,7 @@ class RefusingDataSourceTest {
     }
 
     @Test
-    void aStatementThatWasMadeBeforeTheTransactionBeganIsRefusedInsideOfIt() throws SQLException {
+    void statementCreatedBeforeTheTransactionIsRejectedInIt() throws SQLException {
         try (Connection connection = h2.getConnection();
                 PreparedStatement prepared = connection.prepareStatement("insert into note values ('a')");
                 Statement statement = connection.createStatement()) {
@@ -100,7 +100,7 @@ class RefusingDataSourceTest {
     }
 
     @Test
-    void aConnectionIsEqualToItselfAlone() throws SQLException {
+    void connectionEqualsOnlyItself() throws SQLException {
         try (Connection one = h2.getConnection();
                 Connection other = h2.getConnection()) {
             assertThat(one.equals(one)).isTrue();

@@ -1,4 +1,4 @@
-/** Tests of databases that take no part. */
+/** Tests of embedded databases, which do not participate. */
 @NullMarked
 package dev.concordat.participant.internal.jdbc.embedded;
 

@@ -17,7 +17,7 @@ import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
-/** The fence table, made by the starter itself. */
+/** Tests the starter's own creation of the fence table. */
 class FenceSchemaIT {
 
     private static final int INSTANCES = 8;
@@ -28,7 +28,7 @@ class FenceSchemaIT {
     private final JdbcTemplate jdbc = new JdbcTemplate(owner);
 
     @Test
-    void aMissingTableIsMadeOnce() throws Exception {
+    void missingTableIsCreatedOnce() throws Exception {
         FenceSchema schema = new FenceSchema(owner);
 
         assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.MADE);
@@ -37,7 +37,7 @@ class FenceSchemaIT {
     }
 
     @Test
-    void aTableThatIsThereIsLeftAsItIs() throws Exception {
+    void existingTableIsUnchanged() throws Exception {
         jdbc.execute("create table concordat_fence (somebody_elses text)");
 
         assertThat(new FenceSchema(owner).ensure()).isEqualTo(FenceSchema.Result.PRESENT);
@@ -45,12 +45,12 @@ class FenceSchemaIT {
     }
 
     @Test
-    void severalInstancesMakeItAtOnce() throws Exception {
+    void severalInstancesCreateTheTableConcurrently() throws Exception {
         makeAtOnce(() -> new FenceSchema(owner).ensure());
     }
 
     @Test
-    void oneThatDoesNotKnowOfTheLockMakesItAtTheSameTime() throws Exception {
+    void toleratesAConcurrentScriptThatIgnoresTheLock() throws Exception {
         int[] turn = {0};
         makeAtOnce(() -> {
             boolean foreign;
@@ -64,7 +64,7 @@ class FenceSchemaIT {
             try {
                 jdbc.execute(FenceSchema.sql());
             } catch (org.springframework.dao.DataAccessException lost) {
-                // What such a script does with its race is not ours to judge.
+                // How a foreign script handles losing the race is not under test.
                 return lost;
             }
             return null;
@@ -96,7 +96,7 @@ class FenceSchemaIT {
     }
 
     @Test
-    void aRoleThatMayNotMakeItIsToldWhatToRunAndThatIsEnough() throws Exception {
+    void roleWithoutCreatePrivilegeGetsSqlThatFixesIt() throws Exception {
         // Not in public, which the database's owner does not own before PostgreSQL 15.
         jdbc.execute("create schema locked; revoke create on schema locked from current_user");
         jdbc.execute("alter database " + database.name() + " set search_path = locked");
@@ -115,7 +115,7 @@ class FenceSchemaIT {
     }
 
     @Test
-    void theMigrationForTheApplicationsOwnFlywayMakesTheSameTable() throws Exception {
+    void flywayMigrationCreatesTheSameTable() throws Exception {
         String own =
                 new ClassPathResource(FenceSchema.SCRIPT).getContentAsString(java.nio.charset.StandardCharsets.UTF_8);
         String flyway = new ClassPathResource("db/participant-flyway/R__concordat_fence.sql")

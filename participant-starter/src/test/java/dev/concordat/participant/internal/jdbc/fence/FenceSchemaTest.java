@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Who makes the fence table when, whatever the server answers. */
+/** Tests when the fence table is created, for each response of the server. */
 class FenceSchemaTest {
 
     private static final String PRESENT = "to_regclass";
@@ -22,7 +22,7 @@ class FenceSchemaTest {
     private final FenceSchema schema = new FenceSchema(database);
 
     @Test
-    void aMissingTableIsMadeInOneTransactionByOneAtATime() throws SQLException {
+    void missingTableIsCreatedInOneTransactionUnderALock() throws SQLException {
         assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.MADE);
 
         assertThat(database.sent()).hasSize(5);
@@ -32,7 +32,7 @@ class FenceSchemaTest {
     }
 
     @Test
-    void whatIsThereIsLeftAlone() throws SQLException {
+    void existingTableIsUnchanged() throws SQLException {
         database.says(PRESENT, "t");
 
         assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.PRESENT);
@@ -41,7 +41,7 @@ class FenceSchemaTest {
     }
 
     @Test
-    void whoWasOvertakenLooksAgain() throws SQLException {
+    void checksAgainAfterLosingARace() throws SQLException {
         database.fails(MAKE, "42P07").once();
 
         assertThat(schema.ensure()).isEqualTo(FenceSchema.Result.MADE);
@@ -50,7 +50,7 @@ class FenceSchemaTest {
     }
 
     @Test
-    void whoIsOvertakenTimeAndAgainGivesUp() {
+    void givesUpAfterRepeatedlyLosingTheRace() {
         database.fails(MAKE, "55P03");
 
         assertThat(catchThrowableOfType(SQLException.class, schema::ensure).getSQLState())
@@ -59,7 +59,7 @@ class FenceSchemaTest {
     }
 
     @Test
-    void anyOtherFailureIsNotTriedAgain() {
+    void otherFailuresAreNotRetried() {
         database.fails(MAKE, "53100");
 
         assertThat(catchThrowableOfType(SQLException.class, schema::ensure).getSQLState())
@@ -69,7 +69,7 @@ class FenceSchemaTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"42501", "3F000", "25006"})
-    void whoMayNotMakeItIsToldWhatSomebodyElseHasToRun(String state) {
+    void missingPrivilegeIsReportedWithTheSqlToRun(String state) {
         database.fails(MAKE, state);
 
         MissingFenceException missing = catchThrowableOfType(MissingFenceException.class, schema::ensure);

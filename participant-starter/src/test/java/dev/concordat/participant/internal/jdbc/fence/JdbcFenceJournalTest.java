@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.DataAccessException;
 
-/** What is made of the fence's rows. */
+/** Tests reading and writing the rows of the fence table. */
 class JdbcFenceJournalTest {
 
     private static final BranchKey KEY = new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1"));
@@ -27,7 +27,7 @@ class JdbcFenceJournalTest {
             database, new Gid.Owner("concordat", new ParticipantName("bank")), Duration.ofMillis(200));
 
     @Test
-    void theTableIsLookedForOnceAndNamedWithItsSchema() {
+    void tableIsLookedUpOnceAndQualifiedWithItsSchema() {
         assertThat(journal.find(KEY)).isEmpty();
         assertThat(journal.find(KEY)).isEmpty();
 
@@ -39,34 +39,34 @@ class JdbcFenceJournalTest {
     }
 
     @Test
-    void aTableThatIsNotThereIsExplained() {
+    void missingTableIsExplained() {
         assertThatThrownBy(() -> new FenceLocation(new ScriptedDatabase("app")).get())
                 .hasMessageContaining("Run the script in db/participant");
     }
 
     @Test
-    void aRowSaysWhatItIs() {
+    void readsTheKindOfARow() {
         database.answers("select kind", "kind", new Object[] {"tombstone"});
 
         assertThat(journal.find(KEY)).contains(FenceKind.TOMBSTONE);
     }
 
     @Test
-    void aTombstoneIsLeftInATransactionOfItsOwnThatWaitsForNobodyForLong() {
+    void tombstoneIsWrittenInItsOwnTransactionWithALockTimeout() {
         assertThat(journal.leaveTombstone(KEY)).isTrue();
 
         assertThat(database.sent()).hasSize(4).endsWith("commit").contains("set local lock_timeout = 200");
     }
 
     @Test
-    void whereARowIsThereAlreadyNoneIsLeft() {
+    void writesNoTombstoneIfARowExists() {
         database.answers(INSERT, "value");
 
         assertThat(journal.leaveTombstone(KEY)).isFalse();
     }
 
     @Test
-    void whereSomebodyHoldsTheKeyNoneIsLeftEither() {
+    void writesNoTombstoneIfTheKeyIsLocked() {
         database.fails(INSERT, "55P03");
 
         assertThat(journal.leaveTombstone(KEY)).isFalse();
@@ -74,7 +74,7 @@ class JdbcFenceJournalTest {
     }
 
     @Test
-    void anyOtherFailureIsOne() {
+    void otherFailuresArePropagated() {
         database.fails(INSERT, "53100");
 
         assertThatThrownBy(() -> journal.leaveTombstone(KEY)).isInstanceOf(DataAccessException.class);
