@@ -36,10 +36,10 @@ class ArchitectureTest {
     private static final String TRANSACTION = BASE + ".transaction..";
     private static final String LOG = BASE + ".log..";
     private static final String RAFT = BASE + ".log.raft..";
-    private static final String AUDIT = BASE + ".audit..";
-    private static final String JUDGEMENT = BASE + ".audit.judgement..";
-    private static final String SHELL = BASE + ".shell..";
-    private static final String CLIENT = BASE + ".client..";
+    private static final String AUDIT = BASE + ".cli.audit..";
+    private static final String JUDGEMENT = BASE + ".cli.audit.judgement..";
+    private static final String CLI = BASE + ".cli";
+    private static final String CLIENT = BASE + ".cli.client..";
     private static final String WIRE = BASE + ".log.wire..";
 
     /** Every package of the node, from the top of architecture.md to its bottom, with who may know it. */
@@ -69,9 +69,10 @@ class ArchitectureTest {
                             "observability",
                             "dispatch",
                             "config",
-                            "shell")),
+                            "cli")),
             Map.entry("security", List.of("web", "rest", "cluster", "history", "console", "dispatch", "config")),
             Map.entry("loop", List.of("cluster", "console", "dispatch", "deadline", "history", "log.raft")),
+            Map.entry("health", List.of("config", "log.raft", "observability", "runtime")),
             Map.entry("tls", List.of("config")),
             Map.entry(
                     "transaction",
@@ -87,10 +88,10 @@ class ArchitectureTest {
                             "runtime",
                             "log",
                             "config")),
-            Map.entry("shell", List.of()),
-            Map.entry("audit", List.of("shell")),
-            Map.entry("unpack", List.of("shell", "config")),
-            Map.entry("client", List.of("audit", "shell", "unpack")));
+            Map.entry("cli", List.of()),
+            Map.entry("cli.audit", List.of("cli")),
+            Map.entry("cli.aot", List.of("cli", "config")),
+            Map.entry("cli.client", List.of("cli.audit", "cli", "cli.aot")));
 
     @ArchTest
     static final ArchRule ARROWS = arrows();
@@ -106,12 +107,16 @@ class ArchitectureTest {
                     ? layers.whereLayer(layer).mayNotBeAccessedByAnyLayer()
                     : layers.whereLayer(layer).mayOnlyBeAccessedByLayers(above);
         }
-        return layers.because("a request goes down one line and its answer comes back up");
+        return layers.because("dependencies point one way");
     }
 
     /** The log's adapter is a layer of its own. */
     private static String[] packagesOf(String layer) {
-        return layer.equals("log") ? new String[] {BASE + ".log", WIRE} : new String[] {BASE + "." + layer + ".."};
+        return switch (layer) {
+            case "log" -> new String[] {BASE + ".log", WIRE};
+            case "cli" -> new String[] {CLI};
+            default -> new String[] {BASE + "." + layer + ".."};
+        };
     }
 
     @ArchTest
@@ -120,13 +125,17 @@ class ArchitectureTest {
             .resideInAnyPackage(Stream.concat(
                             Stream.of(BASE), KNOWN_BY.keySet().stream().flatMap(layer -> Stream.of(packagesOf(layer))))
                     .toArray(String[]::new))
-            .because("what no rule sees may know anybody");
+            .because("no rule would check an unlisted package");
+
+    @ArchTest
+    static final ArchRule NO_CYCLES_IN_WEB =
+            slices().matching(BASE + ".web.(*)..").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule NO_CYCLES = slices().matching(BASE + ".(*)..")
             .should()
             .beFreeOfCycles()
-            .because("a package that can be understood alone has no way back to itself");
+            .because("packages in a cycle cannot be understood separately");
 
     @ArchTest
     static final ArchRule NOTHING_IS_SILENTLY_IGNORED = noClasses()
@@ -199,7 +208,7 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule JDBC_IN_ONE_PLACE = noClasses()
             .that()
-            .resideOutsideOfPackages(BASE + ".history", BASE + ".audit")
+            .resideOutsideOfPackages(BASE + ".history", AUDIT)
             .should()
             .dependOnClassesThat(resideInAnyPackage(
                     "java.sql..", "javax.sql..", "org.springframework.jdbc..", "org.springframework.data.."))
@@ -212,7 +221,7 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat(
                     resideInAnyPackage("org.apache.hc..", "java.net.http..", "org.springframework.web.client.."))
-            .because("another way to participants would touch one package");
+            .because("another transport should change one package");
 
     @ArchTest
     static final ArchRule AUDIT_STANDS_ALONE = classes()
@@ -221,15 +230,15 @@ class ArchitectureTest {
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
                     AUDIT, CLIENT, "dev.concordat.protocol..", "java..", "tools.jackson..", "org.jspecify.."))
-            .because("it must see what any client sees, and no more than that");
+            .because("the audit uses only the public API");
 
     @ArchTest
     static final ArchRule NODE_KNOWS_NO_AUDIT = noClasses()
             .that()
-            .resideOutsideOfPackages(BASE, AUDIT, SHELL)
+            .resideOutsideOfPackages(BASE, AUDIT, CLI)
             .should()
-            .dependOnClassesThat(resideInAnyPackage(AUDIT, SHELL))
-            .because("who is audited has no part in it");
+            .dependOnClassesThat(resideInAnyPackage(AUDIT, CLI))
+            .because("the audit must be independent of the node that it checks");
 
     @ArchTest
     static final ArchRule JUDGEMENT_IS_PURE = classes()
@@ -245,7 +254,7 @@ class ArchitectureTest {
                     "java.util.function..",
                     "java.util.stream..",
                     "org.jspecify.."))
-            .because("every rule must be seen red and green without a database");
+            .because("every rule must be testable without a database");
 
     @ArchTest
     static final ArchRule JUDGEMENT_HAS_NO_CLOCK = noClasses()
@@ -264,7 +273,7 @@ class ArchitectureTest {
             .and(DescribedPredicate.not(simplyNamed("RatisLog", "RaftOptions", "LogStartException", "Restoration")))
             .should()
             .notBePublic()
-            .because("public means promised");
+            .because("other packages need only the adapter's entry points");
 
     @ArchTest
     static final ArchRule COMPONENTS_ARE_FOUND = classes()
@@ -278,7 +287,7 @@ class ArchitectureTest {
                             .scanBasePackages())
                     .map(name -> name + "..")
                     .toArray(String[]::new))
-            .because("a component elsewhere would not be looked for, and missing without a word");
+            .because("component scanning would silently miss a component elsewhere");
 
     @ArchTest
     static final ArchRule NULLNESS_IS_DECLARED = classes()

@@ -1,8 +1,8 @@
 package dev.concordat.coordinator.cluster;
 
-import dev.concordat.coordinator.web.BodyReaders;
-import dev.concordat.coordinator.web.JsonFields;
-import dev.concordat.coordinator.web.Texts;
+import dev.concordat.coordinator.web.request.BodyReaders;
+import dev.concordat.coordinator.web.request.JsonFields;
+import dev.concordat.coordinator.web.request.Texts;
 import java.util.Map;
 import java.util.function.Function;
 import org.springframework.stereotype.Component;

@@ -3,7 +3,7 @@ package dev.concordat.coordinator.cluster;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.MembershipChange;
 import dev.concordat.coordinator.runtime.Coordinator;
-import dev.concordat.coordinator.web.Problem;
+import dev.concordat.coordinator.web.problem.Problem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.cluster;
 
-import dev.concordat.coordinator.web.Identifiers;
-import dev.concordat.coordinator.web.ProblemException;
+import dev.concordat.coordinator.web.problem.ProblemException;
+import dev.concordat.coordinator.web.request.Identifiers;
 import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -2,9 +2,9 @@ package dev.concordat.coordinator.cluster;
 
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.transaction.Command;
-import dev.concordat.coordinator.web.Callers;
-import dev.concordat.coordinator.web.Parameters;
-import dev.concordat.coordinator.web.Texts;
+import dev.concordat.coordinator.web.auth.Callers;
+import dev.concordat.coordinator.web.request.Parameters;
+import dev.concordat.coordinator.web.request.Texts;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
@@ -26,7 +26,7 @@ final class OperatorRecord {
      *
      * @param node the target node, or null for the whole cluster
      * @param reason the operator's reason, as given in the query string
-     * @throws dev.concordat.coordinator.web.ProblemException if the caller is not an operator or the reason is invalid
+     * @throws dev.concordat.coordinator.web.problem.ProblemException if the caller is not an operator or the reason is invalid
      */
     void note(HttpServletRequest request, String action, @Nullable String node, @Nullable String reason) {
         String operator = Callers.operator(request).name();

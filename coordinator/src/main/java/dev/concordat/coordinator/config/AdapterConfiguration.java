@@ -7,7 +7,7 @@ import dev.concordat.coordinator.dispatch.http.GatewaySettings;
 import dev.concordat.coordinator.history.HistorySettings;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.StateView;
-import dev.concordat.coordinator.web.HistoryLink;
+import dev.concordat.coordinator.web.problem.HistoryLink;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -1,12 +1,12 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.cluster.ClusterName;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.history.Backlog;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.LogObserver;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.log.raft.RatisLog;

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.config;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Admission;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.config;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.security.AccessRules;
 import dev.concordat.coordinator.security.AllowedUrls;
 import dev.concordat.coordinator.transaction.Policy;

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.handbook;
 
-import dev.concordat.coordinator.web.Problem;
+import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.ProblemType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

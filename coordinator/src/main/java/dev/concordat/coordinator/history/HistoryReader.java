@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Searches the history. Methods block for a few seconds at most. Thread-safe.
  *
- * <p>All methods throw a {@link dev.concordat.coordinator.web.ProblemException} if there is no history or its database
+ * <p>All methods throw a {@link dev.concordat.coordinator.web.problem.ProblemException} if there is no history or its database
  * does not respond.
  */
 interface HistoryReader {

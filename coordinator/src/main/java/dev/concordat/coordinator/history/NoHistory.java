@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.history;
 
-import dev.concordat.coordinator.web.Problem;
-import dev.concordat.coordinator.web.ProblemException;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.TransactionId;
 
 /** The reader of a node without a history. It throws a problem that explains how to enable one. */

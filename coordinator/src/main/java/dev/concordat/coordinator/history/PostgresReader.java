@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.history;
 
-import dev.concordat.coordinator.web.Problem;
+import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
 import java.sql.ResultSet;

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.observability;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.AppliedListener;

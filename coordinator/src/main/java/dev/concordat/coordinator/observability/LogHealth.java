@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.observability;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import java.time.InstantSource;
 import org.springframework.boot.health.contributor.Health;

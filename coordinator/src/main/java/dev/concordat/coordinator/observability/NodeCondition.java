@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.observability;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.NodeVitals;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.observability;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;

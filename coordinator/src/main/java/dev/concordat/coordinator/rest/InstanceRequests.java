@@ -1,10 +1,10 @@
 package dev.concordat.coordinator.rest;
 
-import dev.concordat.coordinator.web.BodyReaders;
-import dev.concordat.coordinator.web.Identifiers;
-import dev.concordat.coordinator.web.JsonFields;
-import dev.concordat.coordinator.web.Problem;
-import dev.concordat.coordinator.web.Texts;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.request.BodyReaders;
+import dev.concordat.coordinator.web.request.Identifiers;
+import dev.concordat.coordinator.web.request.JsonFields;
+import dev.concordat.coordinator.web.request.Texts;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.DatabaseRef;

@@ -4,7 +4,7 @@ import dev.concordat.coordinator.runtime.BranchInquiry;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
-import dev.concordat.coordinator.web.Identifiers;
+import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
 import dev.concordat.protocol.Inquiry;

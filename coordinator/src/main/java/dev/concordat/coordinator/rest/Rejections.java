@@ -6,8 +6,8 @@ import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.coordinator.web.Problem;
-import dev.concordat.coordinator.web.ProblemException;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.protocol.Limits;
 import java.util.stream.Collectors;
 

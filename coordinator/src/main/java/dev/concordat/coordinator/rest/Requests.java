@@ -1,11 +1,11 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.runtime.Coordinator;
-import dev.concordat.coordinator.web.BodyReaders;
-import dev.concordat.coordinator.web.Identifiers;
-import dev.concordat.coordinator.web.JsonFields;
-import dev.concordat.coordinator.web.Problem;
-import dev.concordat.coordinator.web.Texts;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.request.BodyReaders;
+import dev.concordat.coordinator.web.request.Identifiers;
+import dev.concordat.coordinator.web.request.JsonFields;
+import dev.concordat.coordinator.web.request.Texts;
 import dev.concordat.protocol.AbortRequest;
 import dev.concordat.protocol.BeginRequest;
 import dev.concordat.protocol.BranchId;

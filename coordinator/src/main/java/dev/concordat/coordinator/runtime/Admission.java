@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.runtime;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;

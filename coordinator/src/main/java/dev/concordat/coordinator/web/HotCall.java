@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.web;
 
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.web.request.StrictJson;
 import jakarta.servlet.http.HttpServletRequest;
 import org.jspecify.annotations.Nullable;
 

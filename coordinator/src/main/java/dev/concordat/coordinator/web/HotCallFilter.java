@@ -1,5 +1,12 @@
 package dev.concordat.coordinator.web;
 
+import dev.concordat.coordinator.web.auth.Callers;
+import dev.concordat.coordinator.web.problem.ProblemAdvice;
+import dev.concordat.coordinator.web.problem.ProblemException;
+import dev.concordat.coordinator.web.problem.ProblemWriter;
+import dev.concordat.coordinator.web.request.FilterOrder;
+import dev.concordat.coordinator.web.request.ReadRequest;
+import dev.concordat.coordinator.web.request.StrictJson;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -23,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
  * so that they are rejected in one place.
  */
 @Component
-@Order(AuthenticationFilter.ORDER + 4)
+@Order(FilterOrder.HOT_CALL)
 final class HotCallFilter extends OncePerRequestFilter {
 
     /** The complete lists of {@code Accept} headers that programs usually send. */

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.web;
 
 import dev.concordat.coordinator.runtime.Coordinator;
+import dev.concordat.coordinator.web.request.FilterOrder;
 import dev.concordat.protocol.LeaderHeader;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
@@ -23,7 +24,7 @@ import org.springframework.web.filter.OncePerRequestFilter;
  * need no forwarding.
  */
 @Component
-@Order(AuthenticationFilter.ORDER + 3)
+@Order(FilterOrder.LEADER)
 final class LeaderFilter extends OncePerRequestFilter {
 
     /**

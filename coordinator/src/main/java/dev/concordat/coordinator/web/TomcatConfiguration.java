@@ -1,5 +1,8 @@
 package dev.concordat.coordinator.web;
 
+import dev.concordat.coordinator.web.overload.KeepAliveProtocol;
+import dev.concordat.coordinator.web.overload.KeepAliveValve;
+import dev.concordat.coordinator.web.problem.ProblemReportValve;
 import org.apache.catalina.core.StandardHost;
 import org.springframework.boot.tomcat.servlet.TomcatServletWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;

@@ -1,5 +1,10 @@
 package dev.concordat.coordinator.web;
 
+import dev.concordat.coordinator.web.auth.RoleGuard;
+import dev.concordat.coordinator.web.request.MediaTypeGuard;
+import dev.concordat.coordinator.web.request.QueryGuard;
+import dev.concordat.coordinator.web.request.StrictJson;
+import dev.concordat.coordinator.web.request.StrictJsonConverter;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;

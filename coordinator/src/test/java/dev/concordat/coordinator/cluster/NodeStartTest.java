@@ -3,8 +3,8 @@ package dev.concordat.coordinator.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.FakeLog;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Admission;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;

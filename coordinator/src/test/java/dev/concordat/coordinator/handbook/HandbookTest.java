@@ -2,7 +2,7 @@ package dev.concordat.coordinator.handbook;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.web.Problem;
+import dev.concordat.coordinator.web.problem.Problem;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.transaction.Command;

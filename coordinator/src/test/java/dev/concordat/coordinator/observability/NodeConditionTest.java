@@ -2,9 +2,9 @@ package dev.concordat.coordinator.observability;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
 import dev.concordat.coordinator.log.LogStatus.Role;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.observability.NodeCondition.Kind;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.process.KeptConnection;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
-import dev.concordat.coordinator.web.ThrottleSchedule;
+import dev.concordat.coordinator.web.overload.ThrottleSchedule;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.coordinator.web.ServedProblem;
+import dev.concordat.coordinator.web.problem.ServedProblem;
 import dev.concordat.protocol.TransactionId;
 import java.time.InstantSource;
 import java.util.function.Supplier;

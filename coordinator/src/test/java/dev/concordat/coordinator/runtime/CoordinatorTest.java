@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committed;
 import dev.concordat.coordinator.transaction.CoordinatorState;

@@ -2,8 +2,8 @@ package dev.concordat.coordinator.runtime;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;

@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.runtime;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.FakeLog;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.transaction.Branch;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Decided;

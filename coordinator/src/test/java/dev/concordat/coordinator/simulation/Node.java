@@ -24,7 +24,7 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Instance;
 import dev.concordat.coordinator.transaction.Reply;
-import dev.concordat.coordinator.web.Problem;
+import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchResult;
 import dev.concordat.protocol.Decision;

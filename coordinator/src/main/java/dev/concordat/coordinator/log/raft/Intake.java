@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.log.raft;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.EntryCodec;
 import dev.concordat.coordinator.log.LogEntry;
 import dev.concordat.coordinator.log.NewWork;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.log.UnreadableLogException;
 import dev.concordat.coordinator.transaction.Command;

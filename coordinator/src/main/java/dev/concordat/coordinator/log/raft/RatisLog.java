@@ -1,5 +1,9 @@
 package dev.concordat.coordinator.log.raft;
 
+import dev.concordat.coordinator.health.DiskMonitor;
+import dev.concordat.coordinator.health.HeapMonitor;
+import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LeaderRelay;
@@ -8,7 +12,6 @@ import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.LogRefusedException;
 import dev.concordat.coordinator.log.LogRefusedException.Reason;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.log.Replica;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.transaction.Command;
@@ -65,7 +68,7 @@ public final class RatisLog implements ReplicatedLog {
     private volatile Deadline relief = Deadline.in(Duration.ZERO);
 
     /** The watchdog's disk probe, and the targets of its findings. */
-    private record Watching(DiskFloor.Probe probe, NodeVitals vitals, Halt halt) {}
+    private record Watching(DiskMonitor.Probe probe, NodeVitals vitals, Halt halt) {}
 
     private RatisLog(
             RaftOptions options,
@@ -89,8 +92,8 @@ public final class RatisLog implements ReplicatedLog {
         this.relay = new RatisRelay(division, machine, wire, threads);
         this.status = new StatusView(division, options.clock(), membershipCheck);
         this.membership = new Membership(division, wire, options.self());
-        DiskFloor floor = new DiskFloor(options.dataDir(), options.minFreeBytes(), watching.probe(), vitals);
-        HeapFloor heap = new HeapFloor(new OldGeneration(), vitals);
+        DiskMonitor floor = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watching.probe(), vitals);
+        HeapMonitor heap = new HeapMonitor(new OldGeneration(), vitals);
         this.watchdog = new Watchdog(
                 division, floor, heap, this::snapshotSoon, this::seekRoom, vitals, membershipCheck, watching.halt());
     }
@@ -113,7 +116,7 @@ public final class RatisLog implements ReplicatedLog {
     }
 
     static RatisLog open(
-            RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt, DiskFloor.Probe probe) {
+            RaftOptions options, List<LogObserver> observers, NodeVitals vitals, Halt halt, DiskMonitor.Probe probe) {
         // Ratis exits the process if its port is in use. Here that is a startup failure like any other.
         ExitUtils.disableSystemExit();
         AtomicFileOutputStream.requireForcedDirectory();

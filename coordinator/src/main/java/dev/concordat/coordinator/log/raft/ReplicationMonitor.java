@@ -2,7 +2,7 @@ package dev.concordat.coordinator.log.raft;
 
 import static java.util.Objects.requireNonNull;
 
-import dev.concordat.coordinator.log.NodeVitals;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.loop.Loop;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.log.raft;
 
+import dev.concordat.coordinator.health.DiskMonitor;
+import dev.concordat.coordinator.health.HeapMonitor;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.Halt;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.coordinator.loop.Loop;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,8 +30,8 @@ final class Watchdog implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final RaftServer.Division division;
-    private final DiskFloor floor;
-    private final HeapFloor heap;
+    private final DiskMonitor floor;
+    private final HeapMonitor heap;
     private final Runnable snapshot;
     private final Runnable seekRoom;
     private final NodeVitals vitals;
@@ -52,8 +54,8 @@ final class Watchdog implements AutoCloseable {
      */
     Watchdog(
             RaftServer.Division division,
-            DiskFloor floor,
-            HeapFloor heap,
+            DiskMonitor floor,
+            HeapMonitor heap,
             Runnable snapshot,
             Runnable seekRoom,
             NodeVitals vitals,
@@ -93,13 +95,13 @@ final class Watchdog implements AutoCloseable {
      * the log may go without a sample.
      */
     private void lookAtHeap() throws InterruptedException {
-        heap.look();
+        heap.check();
         Thread.sleep(INTERVAL);
     }
 
     private void lookAtDisk() {
         try {
-            if (floor.look()) {
+            if (floor.check()) {
                 snapshot.run();
             }
             if (vitals.diskIsLow()) {

@@ -1,9 +1,9 @@
 package dev.concordat.coordinator.log.raft;
 
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.LogStatus;
-import dev.concordat.coordinator.log.NodeVitals;
 import dev.concordat.verification.support.Ports;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,10 @@ package dev.concordat.coordinator.log.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.coordinator.health.DiskMonitor;
+import dev.concordat.coordinator.health.HeapMonitor;
+import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.log.Halt;
-import dev.concordat.coordinator.log.NodeVitals;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
@@ -27,8 +29,8 @@ class WatchdogTest {
         Halt halt = (reason, cause) -> {};
         RaftOptions options =
                 RaftOptions.of("n1", "test", directory, List.of(new RaftOptions.Member("n1", "localhost", 24001)));
-        DiskFloor disk = new DiskFloor(directory, 1, () -> 2, vitals);
-        HeapFloor heap = new HeapFloor(new EndlessCollection(), vitals);
+        DiskMonitor disk = new DiskMonitor(directory, 1, () -> 2, vitals);
+        HeapMonitor heap = new HeapMonitor(new EndlessCollection(), vitals);
 
         try (Watchdog watchdog = new Watchdog(
                 division(),
@@ -56,7 +58,7 @@ class WatchdogTest {
                 });
     }
 
-    private static final class EndlessCollection implements HeapFloor.Probe {
+    private static final class EndlessCollection implements HeapMonitor.Probe {
 
         @Override
         public long maxBytes() {

@@ -1,4 +1,0 @@
-package dev.concordat.coordinator.web;
-
-/** The body of a request that needs none: absent, or an empty object. */
-public record NoContent() {}

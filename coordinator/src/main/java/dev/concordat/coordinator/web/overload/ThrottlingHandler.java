@@ -1,0 +1,102 @@
+package dev.concordat.coordinator.web.overload;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.apache.coyote.Request;
+import org.apache.tomcat.util.net.AbstractEndpoint;
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.SocketEvent;
+import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.springframework.http.HttpHeaders;
+
+/**
+ * Delays reading from connections according to a {@link ThrottleSchedule} while many requests are being rejected. This
+ * applies to a connection whose request was rejected, and to a new one, whose client may have been rejected on another
+ * connection. A delayed request stays in the kernel and uses no buffers.
+ *
+ * <p>Connections whose requests are accepted are not delayed, nor is a client that honors {@code Retry-After} on the
+ * same connection. Thread-safe; sleeps on the event's thread, which is virtual.
+ */
+final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
+
+    /**
+     * The starter's {@code User-Agent}. The starter is exempt, because it backs off and may send other requests on the
+     * same connection.
+     */
+    private static final String STARTER = "concordat-starter";
+
+    private final AbstractEndpoint.Handler<NioChannel> handler;
+    private final ThrottleSchedule turns = new ThrottleSchedule();
+
+    /** The monotonic time from which each connection may be read. New connections have no entry. */
+    private final Map<SocketWrapperBase<NioChannel>, Long> heardFrom = new ConcurrentHashMap<>();
+
+    /** The delay, in nanoseconds, for the connection whose request the current thread has just rejected. */
+    private final ThreadLocal<Long> unheard = ThreadLocal.withInitial(() -> 0L);
+
+    ThrottlingHandler(AbstractEndpoint.Handler<NioChannel> handler) {
+        this.handler = handler;
+    }
+
+    /**
+     * Starts another request on the current thread's connection. A request that had already arrived when the previous
+     * one was rejected is not delayed: it holds buffers by then, and releasing them matters more than the schedule.
+     */
+    void begin() {
+        unheard.remove();
+    }
+
+    /** Records that the current thread's request was rejected with the given {@code Retry-After} seconds. */
+    void refused(Request request, String seconds) {
+        if (!STARTER.equals(request.getHeader(HttpHeaders.USER_AGENT))) {
+            unheard.set(Math.min(turns.take(System.nanoTime()), TimeUnit.SECONDS.toNanos(Long.parseLong(seconds))));
+        }
+    }
+
+    /** A connection's events are processed one at a time, so nothing is read from it while this method sleeps. */
+    @Override
+    public SocketState process(SocketWrapperBase<NioChannel> connection, SocketEvent event) {
+        if (event == SocketEvent.OPEN_READ) {
+            long now = System.nanoTime();
+            Long from = heardFrom.get(connection);
+            sleep(from == null ? turns.ofNewcomer(now) : from - now);
+        }
+        unheard.remove();
+        SocketState state = handler.process(connection, event);
+        heardFrom.put(connection, System.nanoTime() + unheard.get());
+        if (connection.isClosed() || state == SocketState.CLOSED) {
+            heardFrom.remove(connection);
+        }
+        return state;
+    }
+
+    private static void sleep(long nanos) {
+        try {
+            TimeUnit.NANOSECONDS.sleep(nanos);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void release(SocketWrapperBase<NioChannel> connection) {
+        heardFrom.remove(connection);
+        handler.release(connection);
+    }
+
+    @Override
+    public Object getGlobal() {
+        return handler.getGlobal();
+    }
+
+    @Override
+    public void pause() {
+        handler.pause();
+    }
+
+    @Override
+    public void recycle() {
+        handler.recycle();
+    }
+}

@@ -1,0 +1,30 @@
+package dev.concordat.coordinator.web.problem;
+
+import dev.concordat.protocol.ProblemType;
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of every error response.
+ *
+ * @param type the URI of the documentation page; ends in the slug
+ * @param detail what happened, and what the caller should do next
+ * @param transaction present if the error concerns a transaction
+ * @param reason wire form of an {@link dev.concordat.protocol.AbortReason}, with {@code transaction-aborted}
+ * @param history the transaction's path in the history, with {@code outcome-forgotten} if a history is kept
+ */
+record ProblemView(
+        URI type,
+        String title,
+        int status,
+        String detail,
+        @Nullable String transaction,
+        @Nullable String reason,
+        @Nullable String history) {
+
+    /** Returns a copy with the older form of the type, a name and not a link, for clients that compare against it. */
+    ProblemView byName() {
+        URI name = URI.create(ProblemType.NAME + ProblemType.slugOf(type.toString()));
+        return new ProblemView(name, title, status, detail, transaction, reason, history);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.concordat.coordinator.web.problem;
+
+import dev.concordat.protocol.TransactionId;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpHeaders;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.databind.json.JsonMapper;
+
+/** Writes problem responses for filters, controllers, Spring and Tomcat. Thread-safe. */
+@Component
+public final class ProblemWriter {
+
+    private static final Pattern TRANSACTION_IN_PATH =
+            Pattern.compile("/v1/transactions/([0-9A-Za-z]{" + TransactionId.LENGTH + "})(/.*)?");
+
+    private static final RetryAfterPolicy CROWD = new RetryAfterPolicy();
+
+    private final JsonMapper mapper;
+    private final HistoryLink link;
+
+    public ProblemWriter(JsonMapper mapper, HistoryLink link) {
+        this.mapper = mapper;
+        this.link = link;
+    }
+
+    public void write(ProblemException problem, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        if (response.isCommitted()) {
+            return;
+        }
+        ProblemView view = problem.view(transactionIn(request), link);
+        if (view.history() != null) {
+            response.setHeader(HttpHeaders.LINK, "<" + view.history() + ">; rel=\"archives\"");
+        }
+        send(problem, mapper.writeValueAsBytes(isOlderStarter(request) ? view.byName() : view), response);
+    }
+
+    /**
+     * Detects a starter version that predates the problem pages, by headers that no other client sends. Such a starter
+     * treats an unfamiliar type as a proxy's response and the outcome as unknown, and services are upgraded after the
+     * coordinators.
+     */
+    private static boolean isOlderStarter(HttpServletRequest request) {
+        return "application/json, application/problem+json".equals(request.getHeader(HttpHeaders.ACCEPT))
+                && String.valueOf(request.getHeader(HttpHeaders.USER_AGENT)).startsWith("Java-http-client/");
+    }
+
+    static void send(ProblemException problem, byte[] body, HttpServletResponse response) throws IOException {
+        response.resetBuffer();
+        response.setStatus(problem.problem().status());
+        response.setContentType(MediaType.APPLICATION_PROBLEM_JSON_VALUE);
+        if (problem.problem().hasRetryAfter()) {
+            response.setHeader(HttpHeaders.RETRY_AFTER, Integer.toString(secondsUntil(problem.problem())));
+        }
+        if (problem.problem() == Problem.UNAUTHENTICATED) {
+            response.setHeader(HttpHeaders.WWW_AUTHENTICATE, "Bearer realm=\"concordat\"");
+        }
+        // Do not flush or set the length. The container sets it, and until then the connection can be marked to stay
+        // open.
+        response.getOutputStream().write(body);
+    }
+
+    /** Returns the {@code Retry-After} seconds. Except for overload this is 1, because an election takes less. */
+    private static int secondsUntil(Problem isOver) {
+        return isOver == Problem.OVERLOADED ? CROWD.secondsAway(System.nanoTime()) : 1;
+    }
+
+    /** Returns the fields of a problem that concerns no transaction. */
+    static Map<String, Object> fields(ProblemException exception) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        Problem problem = exception.problem();
+        fields.put("type", problem.type());
+        fields.put("title", problem.title());
+        fields.put("status", problem.status());
+        fields.put("detail", exception.detail());
+        return fields;
+    }
+
+    private static @Nullable TransactionId transactionIn(HttpServletRequest request) {
+        Matcher path = TRANSACTION_IN_PATH.matcher(request.getRequestURI());
+        if (!path.matches()) {
+            return null;
+        }
+        try {
+            return TransactionId.parse(path.group(1));
+        } catch (IllegalArgumentException malformed) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package dev.concordat.coordinator.web.request;
+
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.problem.ProblemWriter;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.PollRequest;
+import jakarta.servlet.FilterChain;
+import jakarta.servlet.ServletException;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import org.springframework.core.annotation.Order;
+import org.springframework.stereotype.Component;
+import org.springframework.web.filter.OncePerRequestFilter;
+
+/**
+ * Reads the request body, fixed-length or chunked, and rejects one over the size limit before it is parsed. It runs
+ * before admission control, because a client that stalls mid-body for minutes would otherwise hold a permit that others
+ * need.
+ */
+@Component
+@Order(FilterOrder.BODY_LIMIT)
+final class BodyLimitFilter extends OncePerRequestFilter {
+
+    private final ProblemWriter writer;
+
+    BodyLimitFilter(ProblemWriter writer) {
+        this.writer = writer;
+    }
+
+    @Override
+    protected void doFilterInternal(HttpServletRequest request, HttpServletResponse response, FilterChain chain)
+            throws ServletException, IOException {
+        int limit = limit(request.getServletPath());
+        long announced = request.getContentLengthLong();
+        if (announced > limit) {
+            refuse(limit, request, response);
+            return;
+        }
+        byte[] body = request.getInputStream().readNBytes(announced < 0 ? limit + 1 : (int) announced);
+        if (body.length > limit) {
+            refuse(limit, request, response);
+            return;
+        }
+        chain.doFilter(new ReadRequest(request, body), response);
+    }
+
+    /** An abort gets the larger limit too, because its reason can be a whole stack trace. */
+    private static int limit(String path) {
+        return path.equals("/v1/outcomes") || path.equals(PollRequest.PATH) || path.endsWith("/abort")
+                ? Limits.MAX_OUTCOMES_BODY_BYTES
+                : Limits.MAX_BODY_BYTES;
+    }
+
+    private void refuse(int limit, HttpServletRequest request, HttpServletResponse response) throws IOException {
+        writer.write(
+                Problem.TOO_LARGE.because("The body is larger than " + limit / 1024
+                        + " KiB, so nothing was done: send less in one call."),
+                request,
+                response);
+    }
+}

@@ -1,0 +1,60 @@
+package dev.concordat.coordinator.web.request;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** Parses search parameters. An absent parameter matches everything, and a malformed one is rejected. */
+public final class Parameters {
+
+    private static final Pattern SMALL_NUMBER = Pattern.compile("[0-9]{1,3}");
+    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999Z");
+
+    private Parameters() {}
+
+    /** Returns the parsed parameter, or null if it is absent. */
+    public static <T> @Nullable T parsed(String parameter, @Nullable String text, Function<String, T> parser) {
+        return text == null ? null : Identifiers.valid("the query parameter " + parameter, text, parser);
+    }
+
+    /** As {@link #parsed}, for a keyword that may be written in any case. */
+    public static <T> @Nullable T keyword(String parameter, @Nullable String text, Function<String, T> parser) {
+        return parsed(parameter, text == null ? null : Texts.keyword(text), parser);
+    }
+
+    /** Parses a page size from 1 to {@code largest}, or returns {@code usual} if it is absent. */
+    public static int limit(@Nullable String text, int usual, int largest) {
+        Integer given = parsed("limit", text, number -> {
+            int limit = SMALL_NUMBER.matcher(number).matches() ? Integer.parseInt(number) : 0;
+            if (limit < 1 || limit > largest) {
+                throw new IllegalArgumentException("it must be a number from 1 to " + largest);
+            }
+            return limit;
+        });
+        return given == null ? usual : given;
+    }
+
+    /** Parses an ISO-8601 UTC timestamp from 1970 to 9999, or returns null if it is absent. */
+    public static @Nullable Instant instant(String parameter, @Nullable String text) {
+        return parsed(parameter, text, moment -> {
+            Instant instant = parse(moment);
+            if (instant.isBefore(Instant.EPOCH) || instant.isAfter(LAST)) {
+                throw new IllegalArgumentException("it must lie between the years 1970 and 9999");
+            }
+            return instant;
+        });
+    }
+
+    private static Instant parse(String text) {
+        if (text.endsWith("Z")) {
+            try {
+                return Instant.parse(text);
+            } catch (DateTimeException malformed) {
+                // Reported by the exception below.
+            }
+        }
+        throw new IllegalArgumentException("write a UTC timestamp such as 2026-03-01T12:00:00Z");
+    }
+}
