@@ -23,6 +23,9 @@ public final class Limits {
     /** Maximum number of branches in one callback. */
     public static final int MAX_CALLBACK_BRANCHES = 256;
 
+    /** Maximum number of locks that one transaction holds or waits for. */
+    public static final int MAX_LOCKS = 64;
+
     /** How far the timestamp of a transaction id may be in the future. */
     public static final Duration MAX_AHEAD = Duration.ofMinutes(5);
 
