@@ -24,17 +24,16 @@
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-db-migrations</artifactId>
     </dependency>
+    <!-- Each starter brings these, and Jackson, in the versions of its Spring Boot line. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-jdbc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
     </dependency>
 
     <!-- Optional integrations, used if the application has them on its class path. -->

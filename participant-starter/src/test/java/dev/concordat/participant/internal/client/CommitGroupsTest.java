@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
 
 /** Tests which commits are batched, and the result that each gets from the shared request. */
 class CommitGroupsTest {
@@ -34,7 +35,7 @@ class CommitGroupsTest {
     private final CommitGroups groups = new CommitGroups(now::get, this::post, (task, delay) -> later.add(task));
 
     private CompletableFuture<RequestResult> post(String path, String body, Duration timeout) {
-        List<String> transactions = WireJson.MAPPER
+        List<String> transactions = JsonMapper.shared()
                 .readTree(body)
                 .path("commits")
                 .valueStream()

@@ -1,5 +1,7 @@
 package dev.concordat.protocol.internal.settings;
 
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -9,8 +11,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.springframework.core.io.UrlResource;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the {@code concordat.*} properties from the metadata that the compiler generates from the bound types. */
 final class SettingMetadata {
@@ -34,22 +34,22 @@ final class SettingMetadata {
         }
     }
 
-    private static Stream<JsonNode> properties(URL file) {
+    private static Stream<JsonValue> properties(URL file) {
         try (InputStream in = new UrlResource(file).getInputStream()) {
             String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             return text.contains('"' + PREFIX)
-                    ? JsonMapper.shared().readTree(text).path("properties").valueStream()
+                    ? Json.wire().tree(text).path("properties").valueStream()
                     : Stream.empty();
         } catch (IOException e) {
             throw new UncheckedIOException("Could not read " + file, e);
         }
     }
 
-    private static Setting setting(JsonNode property) {
-        JsonNode usual = property.path("defaultValue");
+    private static Setting setting(JsonValue property) {
+        JsonValue usual = property.path("defaultValue");
         return new Setting(
                 property.path("name").asString(""),
                 property.path("type").asString(""),
-                usual.isString() ? usual.asString() : null);
+                usual.isString() ? usual.asString("") : null);
     }
 }

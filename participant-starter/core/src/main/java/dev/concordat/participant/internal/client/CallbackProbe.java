@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.client;
 
 import dev.concordat.protocol.CallbackRequest;
+import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -38,7 +39,7 @@ public final class CallbackProbe {
      * elsewhere. A 401 from the starter itself is therefore inconclusive.
      */
     public int post(String url, String cluster) {
-        String body = WireJson.MAPPER.writeValueAsString(new CallbackRequest(cluster, List.of()));
+        String body = Json.wire().write(new CallbackRequest(cluster, List.of()));
         try {
             HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/commit"))
                     .timeout(TIMEOUT)

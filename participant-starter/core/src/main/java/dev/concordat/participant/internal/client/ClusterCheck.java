@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,7 +19,6 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
 
 /**
  * Detects coordinator URLs that belong to different clusters. One of those would report {@code abort} for a transaction
@@ -162,9 +163,9 @@ final class ClusterCheck {
     private static Optional<NodeView> view(RequestResult result) {
         try {
             return result instanceof RequestResult.Answered response
-                    ? NodeView.of(WireJson.MAPPER.readTree(response.body()))
+                    ? NodeView.of(Json.wire().tree(response.body()))
                     : Optional.empty();
-        } catch (JacksonException malformed) {
+        } catch (JsonException malformed) {
             LOG.debug("A coordinator's view of its cluster is malformed", malformed);
             return Optional.empty();
         }

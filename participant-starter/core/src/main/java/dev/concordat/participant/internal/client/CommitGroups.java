@@ -5,6 +5,9 @@ import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
+import dev.concordat.protocol.internal.json.JsonValue;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -13,8 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
 
 /**
  * Batches the commit requests to one node according to {@link GroupPlan}. Each commit shares the fate of its batch
@@ -139,7 +140,7 @@ final class CommitGroups {
                     .map(each -> each.alone().timeout())
                     .max(Comparator.naturalOrder())
                     .orElseThrow();
-            return groups.post("/v1/commits", WireJson.MAPPER.writeValueAsString(new CommitsRequest(commits)), longest);
+            return groups.post("/v1/commits", Json.wire().write(new CommitsRequest(commits)), longest);
         } catch (RuntimeException e) {
             // Do not throw: other commits may be in this batch or waiting for it, and this may be a background thread.
             return CompletableFuture.completedFuture(new RequestResult.NotDelivered("not sent: " + e));
@@ -160,11 +161,11 @@ final class CommitGroups {
     }
 
     private void answerEach(List<Waiting> group, String body) {
-        JsonNode answers;
+        JsonValue answers;
         try {
-            answers = WireJson.MAPPER.readTree(body).path("answers");
-        } catch (JacksonException malformed) {
-            answers = WireJson.MAPPER.createArrayNode();
+            answers = Json.wire().tree(body).path("answers");
+        } catch (JsonException malformed) {
+            answers = JsonValue.MISSING;
         }
         for (int i = 0; i < group.size(); i++) {
             Waiting each = group.get(i);
@@ -172,8 +173,8 @@ final class CommitGroups {
         }
     }
 
-    private static RequestResult read(GroupedCommit commit, JsonNode answer) {
-        JsonNode body = answer.path("body");
+    private static RequestResult read(GroupedCommit commit, JsonValue answer) {
+        JsonValue body = answer.path("body");
         return GroupPlan.told(
                 commit.transaction(),
                 answer.path("transaction").asString(""),

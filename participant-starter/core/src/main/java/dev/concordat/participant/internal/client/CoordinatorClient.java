@@ -16,6 +16,9 @@ import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
+import dev.concordat.protocol.internal.json.JsonValue;
 import io.micrometer.observation.ObservationRegistry;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -29,9 +32,6 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * The client of the coordinators' REST API (docs/contract.md, section 2) for participants and initiators. Thread-safe.
@@ -45,7 +45,7 @@ public final class CoordinatorClient {
 
     private final CoordinatorTransport transport;
     private final ObservedDecisions observed;
-    private final JsonMapper json = WireJson.MAPPER;
+    private final Json json = Json.wire();
 
     /** Creates a client that records no observations. */
     public CoordinatorClient(CoordinatorSettings settings) {
@@ -102,7 +102,7 @@ public final class CoordinatorClient {
             boolean await) {
         boolean asks = branches.stream().anyMatch(branch -> branch.vote() == null);
         Duration voting = asks ? budget.voting() : null;
-        String body = json.writeValueAsString(new CommitRequest(voting, branches, "decision"));
+        String body = json.write(new CommitRequest(voting, branches, "decision"));
         String path = path(transaction, "commit");
         RequestResult reply = asks
                 ? transport.commit(path, body, headers, budget)
@@ -133,7 +133,7 @@ public final class CoordinatorClient {
                 .map(BranchRequest::participant)
                 .distinct()
                 .toList();
-        String body = json.writeValueAsString(new CommitRequest(null, branches, "completion"));
+        String body = json.write(new CommitRequest(null, branches, "completion"));
         long end = System.nanoTime() + limit.toNanos();
         int turn = 0;
         try {
@@ -158,7 +158,7 @@ public final class CoordinatorClient {
         return unconfirmed;
     }
 
-    private static List<String> unconfirmed(JsonNode branches, List<String> before) {
+    private static List<String> unconfirmed(JsonValue branches, List<String> before) {
         List<String> open = branches.valueStream()
                 .filter(branch -> !List.of("committed", "read-only")
                         .contains(branch.path("state").asString("")))
@@ -193,10 +193,10 @@ public final class CoordinatorClient {
             List<BranchRequest> branches,
             Map<String, String> headers,
             Duration budget) {
-        String body = json.writeValueAsString(new AbortRequest(reason, branches));
+        String body = json.write(new AbortRequest(reason, branches));
         RequestResult reply = transport.post(path(transaction, "abort"), body, headers, Budget.of(budget));
         if (isRefusedAsUnknown(reply, branches)) {
-            String older = json.writeValueAsString(new AbortRequest(
+            String older = json.write(new AbortRequest(
                     reason,
                     branches.stream().map(CoordinatorClient::withoutInstance).toList()));
             reply = transport.post(path(transaction, "abort"), older, headers, Budget.of(budget));
@@ -213,7 +213,7 @@ public final class CoordinatorClient {
     }
 
     private DecisionAnswer decision(RequestResult.Answered answer) {
-        JsonNode body = tree(answer.body());
+        JsonValue body = tree(answer.body());
         return new DecisionAnswer(
                 answer.status(),
                 body.path("type").asString(""),
@@ -222,12 +222,12 @@ public final class CoordinatorClient {
                 body.path("detail").asString(""));
     }
 
-    private JsonNode tree(String body) {
+    private JsonValue tree(String body) {
         try {
-            return json.readTree(body.isBlank() ? "{}" : body);
-        } catch (JacksonException e) {
+            return json.tree(body);
+        } catch (JsonException e) {
             LOG.debug("A coordinator's response is not JSON", e);
-            return json.createObjectNode();
+            return JsonValue.MISSING;
         }
     }
 
@@ -236,14 +236,14 @@ public final class CoordinatorClient {
      * no coordinator gave a usable response.
      */
     public Optional<OutcomesResponse> outcomes(List<Inquiry> inquiries, Duration budget) {
-        String body = json.writeValueAsString(new OutcomesRequest(inquiries));
-        String older = json.writeValueAsString(new OutcomesRequest(
+        String body = json.write(new OutcomesRequest(inquiries));
+        String older = json.write(new OutcomesRequest(
                 inquiries.stream().map(Inquiry::withoutParticipant).toList()));
         if (transport.sendEither("/v1/outcomes", body, older, budget) instanceof RequestResult.Answered answered
                 && answered.status() == OK) {
             try {
-                return Optional.of(json.readValue(answered.body(), OutcomesResponse.class));
-            } catch (JacksonException e) {
+                return Optional.of(json.read(answered.body(), OutcomesResponse.class));
+            } catch (JsonException e) {
                 LOG.warn("A coordinator's response about branches in doubt is malformed", e);
             }
         }
@@ -257,15 +257,14 @@ public final class CoordinatorClient {
      */
     public LeaseReply renew(
             String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
-        RequestResult reply =
-                transport.send("PUT", path(participant, instance), json.writeValueAsString(lease), budget);
+        RequestResult reply = transport.send("PUT", path(participant, instance), json.write(lease), budget);
         if (!(reply instanceof RequestResult.Answered answered)) {
             return LeaseReply.failed(reply.toString(), LeaseReply.Kind.UNREACHABLE);
         }
         if (answered.status() != OK) {
             return refusal(decision(answered));
         }
-        JsonNode body = tree(answered.body());
+        JsonValue body = tree(answered.body());
         // Prefer the leader: any node can serve a request, but the leader does not have to forward it.
         transport.lead(body.path("leader").asString(""));
         String foreign = foreign(cluster, body.path("cluster").asString(cluster));
@@ -332,7 +331,7 @@ public final class CoordinatorClient {
                         new Backlog(one.path("inDoubt").asInt(0), instances(one).keySet()));
     }
 
-    private Optional<JsonNode> listed(ParticipantName participant, Duration budget) {
+    private Optional<JsonValue> listed(ParticipantName participant, Duration budget) {
         return transport.send("GET", "/v1/participants", null, budget) instanceof RequestResult.Answered answered
                         && answered.status() == OK
                 ? tree(answered.body())
@@ -343,9 +342,9 @@ public final class CoordinatorClient {
                 : Optional.empty();
     }
 
-    private static Map<String, String> instances(JsonNode participant) {
+    private static Map<String, String> instances(JsonValue participant) {
         Map<String, String> found = new LinkedHashMap<>();
-        for (JsonNode instance : participant.path("instances")) {
+        for (JsonValue instance : participant.path("instances")) {
             if (instance.path("up").asBoolean(false)) {
                 found.put(
                         instance.path("instance").asString(""),

@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.client;
 
+import dev.concordat.protocol.internal.json.JsonValue;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.databind.JsonNode;
 
 /**
  * One coordinator's response to {@code GET /v1/cluster}, with the rules that detect two responses from different
@@ -28,12 +28,12 @@ record NodeView(
      * Returns empty for a node that has no leader, is joining or was removed, because its response does not describe
      * the cluster.
      */
-    static Optional<NodeView> of(JsonNode body) {
+    static Optional<NodeView> of(JsonValue body) {
         String node = body.path("node").asString("");
         String leader = body.path("leader").asString("");
         Map<String, String> members = new LinkedHashMap<>();
         boolean standby = false;
-        for (JsonNode member : body.path("members")) {
+        for (JsonValue member : body.path("members")) {
             String name = member.path("node").asString("");
             members.put(name, member.path("url").asString(""));
             standby |= name.equals(node) && member.path("role").asString("").equals("standby");
@@ -41,7 +41,7 @@ record NodeView(
         if (!members.containsKey(node) || !members.containsKey(leader)) {
             return Optional.empty();
         }
-        JsonNode log = body.path("log");
+        JsonValue log = body.path("log");
         long commit = log.path("commitIndex").asLong(-1);
         long last = Math.max(
                 commit,

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.client;
 
 import dev.concordat.protocol.PollRequest;
 import dev.concordat.protocol.PollResponse;
+import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -60,14 +61,13 @@ public final class PollClient {
             Duration limit =
                     Objects.requireNonNullElse(request.timeout(), Duration.ZERO).plus(MARGIN);
             BlockingConnections.Response response =
-                    transport.sendOnce(turn, PollRequest.PATH, WireJson.MAPPER.writeValueAsBytes(request), limit);
+                    transport.sendOnce(turn, PollRequest.PATH, Json.wire().writeBytes(request), limit);
             if (response.status() != 200) {
                 String line = response.body().replaceAll("\\s+", " ");
                 throw new IOException(
                         "status " + response.status() + " " + line.substring(0, Math.min(line.length(), MAX_SHOWN)));
             }
-            PollResponse polled =
-                    Objects.requireNonNull(WireJson.MAPPER.readValue(response.body(), PollResponse.class));
+            PollResponse polled = Json.wire().read(response.body(), PollResponse.class);
             if (probe && polled.order() != null) {
                 skipped.set(turn);
             }

@@ -1,15 +1,14 @@
 package dev.concordat.participant.internal.client;
 
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
 import java.net.http.HttpResponse;
 import java.util.Locale;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /** Reads the problem type (RFC 9457) from an error response. Stateless and thread-safe. */
 final class ProblemBody {
 
     private static final String MEDIA_TYPE = "application/problem+json";
-    private static final JsonMapper JSON = JsonMapper.builder().build();
 
     private ProblemBody() {}
 
@@ -24,8 +23,8 @@ final class ProblemBody {
             return "";
         }
         try {
-            return JSON.readTree(body).path("type").asString("");
-        } catch (JacksonException malformed) {
+            return Json.wire().tree(body).path("type").asString("");
+        } catch (JsonException malformed) {
             return "";
         }
     }

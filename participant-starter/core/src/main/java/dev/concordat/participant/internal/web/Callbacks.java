@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.web;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
@@ -11,6 +10,8 @@ import dev.concordat.protocol.CallbackRequest;
 import dev.concordat.protocol.CallbackResponse;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -21,8 +22,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
 import org.springframework.http.ResponseEntity;
-import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Handles the coordinators' callbacks (docs/contract.md, section 3). It has its own JSON mapper, so the application's
@@ -40,10 +39,7 @@ public final class Callbacks {
     private final @Nullable Supplier<List<String>> tokens;
     private final PhaseTwo phaseTwo;
     private final @Nullable String instance;
-    private final JsonMapper json = JsonMapper.builder()
-            .changeDefaultPropertyInclusion(
-                    always -> JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-            .build();
+    private final Json json = Json.wire();
 
     /** Creates a handler for an instance without a name. */
     public Callbacks(String cluster, @Nullable String token, PhaseTwo phaseTwo) {
@@ -80,12 +76,12 @@ public final class Callbacks {
         CallbackRequest request;
         List<BranchKey> branches;
         try {
-            request = json.readValue(body, CallbackRequest.class);
+            request = json.read(body, CallbackRequest.class);
             branches = request.branches().stream()
                     .map(branch ->
                             new BranchKey(TransactionId.parse(branch.transaction()), new BranchId(branch.branch())))
                     .toList();
-        } catch (JacksonException | IllegalArgumentException | NullPointerException e) {
+        } catch (JsonException | IllegalArgumentException | NullPointerException e) {
             return problem(MALFORMED);
         }
         if (branches.size() > Limits.MAX_CALLBACK_BRANCHES) {
@@ -100,9 +96,7 @@ public final class Callbacks {
                 request.instance() != null && !request.instance().equals(instance);
         Map<BranchKey, BranchAnswer> answers =
                 meantForAnother ? phaseTwo.carryOutForAnother(order, branches) : phaseTwo.carryOut(order, branches);
-        return ResponseEntity.ok()
-                .contentType(MediaType.APPLICATION_JSON)
-                .body(json.writeValueAsBytes(response(answers)));
+        return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json.writeBytes(response(answers)));
     }
 
     private static CallbackResponse response(Map<BranchKey, BranchAnswer> answers) {
