@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -18,12 +19,12 @@ class IdentityTest {
     }
 
     private static Identity of(String setting, String value) {
-        return Identity.of(properties(Map.of(setting, value)), "shop");
+        return IdentitySettings.of(properties(Map.of(setting, value)), "shop");
     }
 
     @Test
     void participantNameDefaultsToTheApplicationName() {
-        Identity usual = Identity.of(properties(Map.of()), "shop");
+        Identity usual = IdentitySettings.of(properties(Map.of()), "shop");
 
         assertThat(usual.participant()).hasToString("shop");
         assertThat(usual.missing()).isNull();
@@ -32,8 +33,8 @@ class IdentityTest {
 
     @Test
     void unnamedInstanceGetsANewNameInEachProcess() {
-        Identity first = Identity.of(properties(Map.of()), "shop");
-        Identity second = Identity.of(properties(Map.of()), "shop");
+        Identity first = IdentitySettings.of(properties(Map.of()), "shop");
+        Identity second = IdentitySettings.of(properties(Map.of()), "shop");
 
         assertThat(first.instance()).isNotBlank().isEqualTo(first.life()).isNotEqualTo(second.instance());
     }
@@ -48,25 +49,26 @@ class IdentityTest {
 
     @Test
     void derivesAParticipantNameFromTheApplicationName() {
-        assertThat(Identity.of(properties(Map.of()), "Order_Service").participant())
+        assertThat(IdentitySettings.of(properties(Map.of()), "Order_Service").participant())
                 .hasToString("order-service");
-        assertThat(Identity.of(properties(Map.of()), "com.acme.Order API ").participant())
+        assertThat(IdentitySettings.of(properties(Map.of()), "com.acme.Order API ")
+                        .participant())
                 .hasToString("com-acme-order-api");
-        assertThatThrownBy(() -> Identity.of(properties(Map.of()), "orders/eu"))
+        assertThatThrownBy(() -> IdentitySettings.of(properties(Map.of()), "orders/eu"))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("orders/eu");
     }
 
     @Test
     void blankNameCountsAsMissing() {
-        assertThatThrownBy(() -> Identity.of(properties(Map.of()), " "))
+        assertThatThrownBy(() -> IdentitySettings.of(properties(Map.of()), " "))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessageContaining("has no participant name");
     }
 
     @Test
     void missingNameIsReportedLazilyWhenNothingCanParticipate() {
-        Identity nobody = Identity.of(properties(Map.of()), null, () -> true);
+        Identity nobody = IdentitySettings.of(properties(Map.of()), null, () -> true);
 
         assertThat(nobody.participant()).hasToString("nobody");
         assertThat(nobody.instance()).isNotBlank();

@@ -45,7 +45,8 @@ class UserBeansTest {
                 public void check(JavaMethod item, ConditionEvents events) {
                     boolean gives = item.isAnnotatedWith(ConditionalOnMissingBean.class);
                     boolean excepted = GIVE_WAY_TO_NOBODY.containsKey(item.getName());
-                    boolean ours = !item.getRawReturnType().getModifiers().contains(JavaModifier.PUBLIC);
+                    boolean ours = !item.getRawReturnType().getModifiers().contains(JavaModifier.PUBLIC)
+                            || item.getRawReturnType().getPackageName().contains(".internal.");
                     events.add(new SimpleConditionEvent(
                             item,
                             excepted ? !gives : gives || ours,

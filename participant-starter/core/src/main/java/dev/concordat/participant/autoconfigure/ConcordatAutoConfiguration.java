@@ -12,7 +12,10 @@ import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcessor;
 import dev.concordat.participant.internal.initiator.UnsettledTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.settings.CoordinatorBundle;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.participant.internal.settings.TokenFile;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagatingRestClientCustomizer;
@@ -48,7 +51,8 @@ class ConcordatAutoConfiguration {
     @ConditionalOnMissingBean
     Identity concordatIdentity(
             ConcordatProperties properties, Environment environment, ObjectProvider<EnlistmentStatus> takingPart) {
-        return Identity.of(properties, environment.getProperty("spring.application.name"), () -> isIdle(takingPart));
+        return IdentitySettings.of(
+                properties, environment.getProperty("spring.application.name"), () -> isIdle(takingPart));
     }
 
     /** Whether all databases are embedded, as in the application's own tests. */

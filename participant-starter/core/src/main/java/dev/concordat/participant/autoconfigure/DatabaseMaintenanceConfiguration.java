@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseMaintenance;
 import dev.concordat.participant.internal.jdbc.datasource.SlotCapacity;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
+import dev.concordat.participant.internal.lifecycle.Identity;
 import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;

@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.initiator.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.HeldDataSources;
 import jakarta.persistence.EntityManagerFactory;

@@ -18,6 +18,8 @@ import dev.concordat.participant.internal.jdbc.datasource.EnlistingPostProcessor
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;

@@ -2,6 +2,9 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.jdbc.OutsideWrites;
+import dev.concordat.participant.internal.report.Participation;
+import dev.concordat.participant.internal.report.ParticipationReport;
+import dev.concordat.participant.internal.report.UnsupportedClients;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.settings.StarterSettings;
 import dev.concordat.protocol.internal.settings.SettingValues;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;

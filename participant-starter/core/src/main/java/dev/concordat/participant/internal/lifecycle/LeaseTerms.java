@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.lifecycle;
 
 import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Builds this instance's lease from its databases and its web server, as far as they exist yet. Thread-safe. */
-final class LeaseTerms implements Lease.Terms {
+public final class LeaseTerms implements Lease.Terms {
 
     private static final int MAX_DATABASES = 256;
 
@@ -24,7 +24,8 @@ final class LeaseTerms implements Lease.Terms {
     private volatile boolean started;
 
     /** @param channel null to receive callbacks */
-    LeaseTerms(DataSourceRegistry arrivals, Supplier<@Nullable String> url, @Nullable String channel, Duration ttl) {
+    public LeaseTerms(
+            DataSourceRegistry arrivals, Supplier<@Nullable String> url, @Nullable String channel, Duration ttl) {
         this.arrivals = arrivals;
         this.url = url;
         this.channel = channel;
@@ -32,7 +33,7 @@ final class LeaseTerms implements Lease.Terms {
     }
 
     /** Records that the web server, if there is one, is now listening. */
-    void applicationStarted() {
+    public void applicationStarted() {
         started = true;
     }
 

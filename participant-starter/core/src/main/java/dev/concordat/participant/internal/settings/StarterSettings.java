@@ -1,6 +1,5 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.settings;
 
-import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.internal.settings.SettingFinding;
 import dev.concordat.protocol.internal.settings.SettingsCheck;
 import org.slf4j.Logger;
@@ -11,14 +10,14 @@ import org.springframework.core.env.ConfigurableEnvironment;
  * Reports {@code concordat.*} keys that would be ignored or misread. An unknown key is normally a warning, because the
  * application may use the prefix too. A near miss of a security property stops the start: it would leave that protection off.
  */
-final class StarterSettings {
+public final class StarterSettings {
 
     private static final Logger LOG = LoggerFactory.getLogger(StarterSettings.class);
     private static final String ENABLED = "concordat.enabled";
 
     private StarterSettings() {}
 
-    static void check(ConfigurableEnvironment environment) {
+    public static void check(ConfigurableEnvironment environment) {
         checkEnabled(environment.getProperty(ENABLED, "true"));
         for (SettingFinding finding : SettingsCheck.run(environment, "", StarterSettings::isSecurity, false)) {
             if (finding.fatal()) {

@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

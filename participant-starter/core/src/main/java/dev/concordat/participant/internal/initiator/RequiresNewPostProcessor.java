@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.context.BranchScope;
@@ -31,7 +31,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
  * that create proxies and before the one for {@code @GlobalTransactional}, whose advisor is placed directly outside the
  * local transaction and therefore inside the marking advisor.
  */
-final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
+public final class RequiresNewPostProcessor implements SmartInstantiationAwareBeanPostProcessor, Ordered {
 
     private static final Logger LOG = LoggerFactory.getLogger(RequiresNewPostProcessor.class);
 

@@ -1,6 +1,5 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.settings;
 
-import dev.concordat.participant.internal.settings.InvalidSettingException;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,7 @@ import org.springframework.boot.ssl.SslBundles;
  * Supplies the SSL context (trust material and client certificate) for connections to the coordinators. It follows
  * updates of its SSL bundle, and keeps the previous context if an update cannot be loaded.
  */
-final class CoordinatorBundle implements Supplier<SSLContext> {
+public final class CoordinatorBundle implements Supplier<SSLContext> {
 
     static final String PROPERTY = "concordat.coordinator.ssl-bundle";
 
@@ -34,7 +33,7 @@ final class CoordinatorBundle implements Supplier<SSLContext> {
      *
      * @param bundles null if the application has none
      */
-    static CoordinatorBundle open(@Nullable SslBundles bundles, String name) {
+    public static CoordinatorBundle open(@Nullable SslBundles bundles, String name) {
         if (bundles == null) {
             throw unknown(name);
         }

@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.report;
 
 /**
  * Describes whether one bean of the application participates in global transactions.
@@ -8,10 +8,10 @@ package dev.concordat.participant.autoconfigure;
  * @param status whether it participates
  * @param because a short reason
  */
-record Participation(String kind, String name, Status status, String because) {
+public record Participation(String kind, String name, Status status, String because) {
 
     /** Whether a bean participates, as far as that is known. */
-    enum Status {
+    public enum Status {
         TAKES_PART("participates"),
         TAKES_NO_PART("does not participate"),
         EXCLUDED("excluded"),
@@ -30,7 +30,7 @@ record Participation(String kind, String name, Status status, String because) {
 
     /** Reports the participation of one kind of bean. */
     @FunctionalInterface
-    interface Source {
+    public interface Source {
 
         /** Returns the current status of all beans of this kind. */
         Iterable<Participation> all();

@@ -1,6 +1,5 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.settings;
 
-import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.internal.TypedText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * that it accepts from them. The file is reread on use, at most once per {@link #PAUSE}. While it is unusable, the
  * previous tokens remain in effect. Thread-safe.
  */
-final class TokenFile implements Supplier<List<String>> {
+public final class TokenFile implements Supplier<List<String>> {
 
     static final Duration PAUSE = Duration.ofSeconds(1);
 
@@ -52,13 +51,13 @@ final class TokenFile implements Supplier<List<String>> {
      * @param token the value of the token property
      * @param file the file that contains the token instead
      */
-    static @Nullable Supplier<String> shown(@Nullable String token, @Nullable String file) {
+    public static @Nullable Supplier<String> shown(@Nullable String token, @Nullable String file) {
         Supplier<List<String>> one = of("concordat.coordinator.token", token, file, 1);
         return one == null ? null : () -> one.get().get(0);
     }
 
     /** Returns the tokens of which a callback must carry one; null if callbacks need no token. */
-    static @Nullable Supplier<List<String>> taken(@Nullable String token, @Nullable String file) {
+    public static @Nullable Supplier<List<String>> taken(@Nullable String token, @Nullable String file) {
         return of("concordat.participant.token", token, file, MOST);
     }
 

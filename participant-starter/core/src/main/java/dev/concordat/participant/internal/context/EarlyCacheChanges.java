@@ -1,6 +1,5 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.context;
 
-import dev.concordat.participant.internal.context.BranchScope;
 import java.lang.reflect.Method;
 import java.util.Collection;
 import java.util.Set;
@@ -21,7 +20,7 @@ import org.springframework.cache.interceptor.CacheableOperation;
  * keys again after the outcome would mean computing them on another thread, where their inputs may be unavailable.
  * Thread-safe.
  */
-final class EarlyCacheChanges extends StaticMethodMatcherPointcut implements MethodBeforeAdvice {
+public final class EarlyCacheChanges extends StaticMethodMatcherPointcut implements MethodBeforeAdvice {
 
     private static final Logger LOG = LoggerFactory.getLogger(EarlyCacheChanges.class);
 

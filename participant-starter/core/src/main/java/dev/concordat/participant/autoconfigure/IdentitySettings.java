@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.internal.TypedText;
@@ -9,23 +10,13 @@ import java.util.UUID;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The identity of this service and process, from validated settings.
- *
- * @param owner the owner of this service's branches
- * @param instance the name of this instance among those of the participant
- * @param life the name of this process as a holder of open transactions. It changes on restart, so that a new process
- *     with a configured instance name is not mistaken for the one that held them
- * @param missing describes the setting that is required before this service can participate; null if none is missing
- */
-record Identity(
-        Gid.Owner owner,
-        String instance,
-        String life,
-        @Nullable String missing) {
+/** Derives the {@link Identity} from the settings, and validates them. */
+final class IdentitySettings {
 
     private static final int LIFE = 8;
     private static final ParticipantName NOBODY = new ParticipantName("nobody");
+
+    private IdentitySettings() {}
 
     static Identity of(ConcordatProperties properties, @Nullable String applicationName) {
         return of(properties, applicationName, () -> false);
@@ -85,9 +76,5 @@ record Identity(
                     "The name of this participant is '" + name + "': " + e.getMessage() + ".",
                     "Set concordat.participant.name to a valid name, the same on all instances of this service.");
         }
-    }
-
-    ParticipantName participant() {
-        return owner.participant();
     }
 }

@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.settings;
 
 import java.io.IOException;
 import java.net.DatagramSocket;
@@ -19,7 +19,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /** Builds the URL at which other instances forward calls to this one, and at which coordinators post callbacks. */
-final class OwnAddress {
+public final class OwnAddress {
 
     private static final Logger LOG = LoggerFactory.getLogger(OwnAddress.class);
     private static final String CALLBACKS = "/concordat";
@@ -34,7 +34,7 @@ final class OwnAddress {
      * @param set value of {@code concordat.participant.url}; without a path it gets the context path
      * @param defaultHost used if neither that nor {@code server.address} names a host
      */
-    static @Nullable String of(@Nullable URI set, Environment environment, Supplier<String> defaultHost) {
+    public static @Nullable String of(@Nullable URI set, Environment environment, Supplier<String> defaultHost) {
         String contextPath = withoutSlashes(Binder.get(environment)
                 .bind("server.servlet.context-path", String.class)
                 .orElse("")
@@ -59,7 +59,7 @@ final class OwnAddress {
     }
 
     /** Returns the local address that routes to the first coordinator on another machine, or else loopback. Sends no packet. */
-    static String hostTowards(List<URI> coordinators) {
+    public static String hostTowards(List<URI> coordinators) {
         for (URI coordinator : coordinators) {
             try (DatagramSocket route = new DatagramSocket()) {
                 InetAddress remote = InetAddress.getByName(coordinator.getHost());

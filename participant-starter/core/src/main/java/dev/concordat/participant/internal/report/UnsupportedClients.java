@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.report;
 
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -11,7 +11,7 @@ import org.springframework.util.ClassUtils;
  * Reports beans of client types that cannot participate in global transactions. The types are matched by name, so their
  * libraries are optional.
  */
-final class UnsupportedClients implements Participation.Source {
+public final class UnsupportedClients implements Participation.Source {
 
     private static final String AT_ONCE =
             "its writes take effect immediately and stay when a global transaction aborts";
@@ -21,12 +21,12 @@ final class UnsupportedClients implements Participation.Source {
     private final ListableBeanFactory beans;
     private final Map<String, String> because;
 
-    UnsupportedClients(ListableBeanFactory beans) {
+    public UnsupportedClients(ListableBeanFactory beans) {
         this(beans, known());
     }
 
     /** {@code because} maps each type name to the reason why it does not participate. */
-    UnsupportedClients(ListableBeanFactory beans, Map<String, String> because) {
+    public UnsupportedClients(ListableBeanFactory beans, Map<String, String> because) {
         this.beans = beans;
         this.because = because;
     }

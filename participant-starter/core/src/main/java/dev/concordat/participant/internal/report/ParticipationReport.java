@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.report;
 
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -10,13 +10,13 @@ import org.springframework.context.ApplicationListener;
  * Logs at startup whether the application's clients and executors participate in global transactions, one line per
  * bean.
  */
-final class ParticipationReport implements ApplicationListener<ApplicationReadyEvent> {
+public final class ParticipationReport implements ApplicationListener<ApplicationReadyEvent> {
 
     private static final Logger LOG = LoggerFactory.getLogger(ParticipationReport.class);
 
     private final ObjectProvider<Participation.Source> sources;
 
-    ParticipationReport(ObjectProvider<Participation.Source> sources) {
+    public ParticipationReport(ObjectProvider<Participation.Source> sources) {
         this.sources = sources;
     }
 

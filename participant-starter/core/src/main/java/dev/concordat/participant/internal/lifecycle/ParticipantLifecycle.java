@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.lifecycle;
 
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -20,7 +20,7 @@ import org.springframework.context.event.ContextRefreshedEvent;
  * Runs phase two and recovery for as long as application code can use a transaction. They start with the first lifecycle phase, or
  * earlier with the first branch. When the context closes they stop only after the beans that use a DataSource are destroyed.
  */
-final class ParticipantLifecycle
+public final class ParticipantLifecycle
         implements SmartLifecycle, ApplicationListener<ApplicationContextEvent>, DisposableBean {
 
     /** Before web servers, listener containers and schedulers. */
@@ -47,7 +47,7 @@ final class ParticipantLifecycle
      * @param deliveries creates a delivery for each start; returns null if this service cannot participate
      * @param started runs when the web server has its port
      */
-    ParticipantLifecycle(
+    public ParticipantLifecycle(
             ApplicationContext context,
             DataSourceRegistry arrivals,
             Runnable resolver,
@@ -64,16 +64,16 @@ final class ParticipantLifecycle
 
     /** Returns the delivery; null before the start and after the stop. */
     @Nullable
-    Delivery delivery() {
+    public Delivery delivery() {
         return delivery;
     }
 
-    boolean receivesCallbacks() {
+    public boolean receivesCallbacks() {
         Delivery running = delivery;
         return running != null && running.receivesCallbacks();
     }
 
-    void ifRunning(Consumer<Delivery> action) {
+    public void ifRunning(Consumer<Delivery> action) {
         Delivery running = delivery;
         if (running != null) {
             action.accept(running);
@@ -81,7 +81,7 @@ final class ParticipantLifecycle
     }
 
     /** Starts, if a branch begins while beans are still being created, and registers this instance. */
-    void beforeFirstBranch() {
+    public void beforeFirstBranch() {
         if (!closing) {
             start();
         }
