@@ -6,7 +6,7 @@ import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
 /** An OpenFeign client for another service. */
-@FeignClient(name = "hotel-feign", url = "${hotel.url:http://127.0.0.1:1}")
+@FeignClient(name = "hotel-feign", url = "${hotel.url:}")
 interface HotelFeign {
 
     @PostMapping("/write/{text}")

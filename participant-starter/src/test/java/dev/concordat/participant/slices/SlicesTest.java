@@ -2,6 +2,7 @@ package dev.concordat.participant.slices;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.verification.support.ClosedPort;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -13,6 +14,8 @@ import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.webmvc.test.autoconfigure.WebMvcTest;
 import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.test.web.servlet.MockMvc;
 import org.springframework.test.web.servlet.request.MockMvcRequestBuilders;
 import org.springframework.test.web.servlet.result.MockMvcResultMatchers;
@@ -22,7 +25,13 @@ import org.springframework.web.bind.annotation.RestController;
 /** Tests an application that uses PostgreSQL in production and replaces it with an embedded database in its tests. */
 class SlicesTest {
 
-    private static final String PRODUCTION = "spring.datasource.url=jdbc:postgresql://127.0.0.1:1/production";
+    private static final String PRODUCTION =
+            "spring.datasource.url=jdbc:postgresql://127.0.0.1:${closed-port}/production";
+
+    @DynamicPropertySource
+    static void closedPort(DynamicPropertyRegistry properties) {
+        properties.add("closed-port", () -> ClosedPort.NUMBER);
+    }
 
     @SpringBootConfiguration
     @EnableAutoConfiguration

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.verification.support.ClosedPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -70,7 +71,7 @@ class FirstStartTest {
 
     /** As each node does once it serves; waits until every running node knows. */
     private static void announce(Cluster cluster, String node) {
-        ClusterNode self = new ClusterNode(node, "http://127.0.0.1:1", FeatureLevels.supported(), "test");
+        ClusterNode self = new ClusterNode(node, ClosedPort.URL, FeatureLevels.supported(), "test");
         cluster.log(cluster.leader())
                 .append(List.of(new Command.AnnounceNode(self)))
                 .join();

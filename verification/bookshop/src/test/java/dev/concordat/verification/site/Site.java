@@ -40,7 +40,7 @@ public final class Site {
     private Site() {
         try {
             Path data = Files.createTempDirectory("concordat-site-");
-            this.coordinator = coordinator(data, ProcessLeash.around(data));
+            this.coordinator = loneCoordinator("coordinator", data, ProcessLeash.around(data));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -67,7 +67,8 @@ public final class Site {
         return new JavaProcess.Command(name, List.of(), jar.jar(), options, arguments, url);
     }
 
-    private static JavaProcess coordinator(Path data, ProcessLeash leash) {
+    /** Returns a coordinator that is a cluster of one, not yet started. */
+    public static JavaProcess loneCoordinator(String name, Path data, ProcessLeash leash) {
         int port = Ports.free();
         String url = "http://127.0.0.1:" + port;
         List<String> arguments = List.of(
@@ -76,9 +77,7 @@ public final class Site {
                 "--concordat.raft.address=127.0.0.1:" + Ports.free(),
                 "--concordat.data-dir=" + data.resolve("log"));
         return new JavaProcess(
-                coordinator("coordinator", arguments, URI.create(url)),
-                Path.of("target/site-logs/coordinator.log"),
-                leash);
+                coordinator(name, arguments, URI.create(url)), Path.of("target/site-logs", name + ".log"), leash);
     }
 
     /** Creates an empty database. */

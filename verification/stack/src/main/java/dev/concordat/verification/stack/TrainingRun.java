@@ -1,5 +1,6 @@
 package dev.concordat.verification.stack;
 
+import dev.concordat.verification.support.ClosedPort;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.OneAtATime;
@@ -95,7 +96,7 @@ public final class TrainingRun {
                 repository,
                 repository.resolve(PLACE),
                 ports,
-                Map.of("transfer", List.of("--transfer.banks.bank-b=http://127.0.0.1:1")));
+                Map.of("transfer", List.of("--transfer.banks.bank-b=" + ClosedPort.URL)));
         Commands commands =
                 new Commands(plan, data, jar -> UnpackedJar.unpacked(jar).learning(CACHE));
         try (ProcessLeash leash = ProcessLeash.around(data);
