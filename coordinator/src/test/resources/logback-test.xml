@@ -4,7 +4,7 @@
       <pattern>%d{HH:mm:ss.SSS} %-5level [%thread] %logger{36} %kvp %msg%n</pattern>
     </encoder>
   </appender>
-  <!-- Ratis tells every setting and every election at INFO. -->
+  <!-- Ratis logs every setting and every election at INFO. -->
   <logger name="org.apache.ratis" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="CONSOLE"/>

@@ -28,7 +28,10 @@ import org.jspecify.annotations.NullMarked;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.stereotype.Component;
 
-/** Who may know whom (architecture.md). A rule that no longer helps is changed by an ADR, not by an exception here. */
+/**
+ * Enforces the package dependencies of architecture.md. A rule that no longer helps is changed by an ADR, not by an
+ * exception here.
+ */
 @AnalyzeClasses(packages = "dev.concordat.coordinator", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
@@ -42,7 +45,10 @@ class ArchitectureTest {
     private static final String CLIENT = BASE + ".cli.client..";
     private static final String WIRE = BASE + ".log.wire..";
 
-    /** Every package of the node, from the top of architecture.md to its bottom, with who may know it. */
+    /**
+     * Every package of the node, from the top of architecture.md to its bottom, with the packages that may depend on
+     * it.
+     */
     private static final Map<String, List<String>> KNOWN_BY = Map.ofEntries(
             Map.entry("config", List.of()),
             Map.entry("rest", List.of("config", "history")),
@@ -94,7 +100,7 @@ class ArchitectureTest {
             Map.entry("cli.client", List.of("cli.audit", "cli", "cli.aot")));
 
     @ArchTest
-    static final ArchRule ARROWS = arrows();
+    static final ArchRule LAYER_DEPENDENCIES = arrows();
 
     private static ArchRule arrows() {
         Architectures.LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
@@ -120,7 +126,7 @@ class ArchitectureTest {
     }
 
     @ArchTest
-    static final ArchRule EVERY_PACKAGE_HAS_ITS_PLACE = classes()
+    static final ArchRule EVERY_PACKAGE_IS_IN_A_LAYER = classes()
             .should()
             .resideInAnyPackage(Stream.concat(
                             Stream.of(BASE), KNOWN_BY.keySet().stream().flatMap(layer -> Stream.of(packagesOf(layer))))
@@ -138,14 +144,14 @@ class ArchitectureTest {
             .because("packages in a cycle cannot be understood separately");
 
     @ArchTest
-    static final ArchRule NOTHING_IS_SILENTLY_IGNORED = noClasses()
+    static final ArchRule NO_BEAN_VALIDATION_OR_ASPECTS = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("jakarta.validation..", "org.springframework.validation.annotation..", "org.aspectj..")
             .because("a node makes no validator and looks for no aspects, as that takes long at each start");
 
     @ArchTest
-    static final ArchRule CORE_KNOWS_VALUES_ONLY = classes()
+    static final ArchRule CORE_DEPENDS_ON_VALUES_ONLY = classes()
             .that()
             .resideInAPackage(TRANSACTION)
             .should()
@@ -233,7 +239,7 @@ class ArchitectureTest {
             .because("the audit uses only the public API");
 
     @ArchTest
-    static final ArchRule NODE_KNOWS_NO_AUDIT = noClasses()
+    static final ArchRule NODE_DOES_NOT_DEPEND_ON_AUDIT = noClasses()
             .that()
             .resideOutsideOfPackages(BASE, AUDIT, CLI)
             .should()
@@ -265,7 +271,7 @@ class ArchitectureTest {
             .because("the same evidence must always give the same findings");
 
     @ArchTest
-    static final ArchRule ONE_DOOR_TO_RAFT = classes()
+    static final ArchRule RAFT_INTERNALS_ARE_NOT_PUBLIC = classes()
             .that()
             .resideInAPackage(RAFT)
             .and()

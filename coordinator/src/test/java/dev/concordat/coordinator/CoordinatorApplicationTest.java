@@ -5,18 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node refuses to take for options. */
+/** Tests which command-line arguments a node rejects. */
 class CoordinatorApplicationTest {
 
     @Test
-    void aNodeTakesOptionsOnly() {
+    void nodeAcceptsOnlyOptions() {
         assertThat(CoordinatorApplication.strayWords("--server.port=8700", "--debug", ""))
                 .isEmpty();
         assertThat(CoordinatorApplication.strayWords()).isEmpty();
     }
 
     @Test
-    void theFirstArgumentDecidesWhetherItIsACommand() {
+    void firstArgumentSelectsBetweenCommandAndNode() {
         assertThat(List.of("status", "statsu", "help", "--help", "-h", "--version"))
                 .allMatch(CoordinatorApplication::isCommand);
         assertThat(List.of("", "--server.port=8700")).noneMatch(CoordinatorApplication::isCommand);
@@ -24,14 +24,14 @@ class CoordinatorApplicationTest {
     }
 
     @Test
-    void aCommandThatIsMisspeltOrStandsBehindAnOptionDoesNotStartANode() {
+    void misspeltCommandOrCommandAfterAnOptionStartsNoNode() {
         assertThat(CoordinatorApplication.strayWords("audits")).containsExactly("audits");
         assertThat(CoordinatorApplication.strayWords("--json", "audit")).containsExactly("audit");
         assertThat(CoordinatorApplication.strayWords("-Dserver.port=8700")).hasSize(1);
     }
 
     @Test
-    void theRefusalIsOneParagraphThatNamesTheCommand() {
+    void errorIsOneParagraphThatNamesTheCommand() {
         assertThat(CoordinatorApplication.refusal(List.of("audits")).lines())
                 .singleElement()
                 .asString()

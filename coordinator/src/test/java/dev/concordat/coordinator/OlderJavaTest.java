@@ -23,7 +23,7 @@ class OlderJavaTest {
     }
 
     @Test
-    void aNewerJavaOnTheMachineIsNamedWithTheCommandThatChoosesIt() throws IOException {
+    void namesAnInstalledNewerJavaAndTheCommandToUseIt() throws IOException {
         java("a-21", "21.0.4");
         java("b-26", "26");
         java("c.jdk/Contents/Home", "25.0.3");
@@ -34,7 +34,7 @@ class OlderJavaTest {
     }
 
     @Test
-    void whereThereIsNoneItSaysWhereToGetOne() {
+    void explainsWhereToGetJavaIfNoNewerOneIsInstalled() {
         assertThat(OlderJava.complaint(21, List.of(place))).contains("this is Java 21", "adoptium");
     }
 }

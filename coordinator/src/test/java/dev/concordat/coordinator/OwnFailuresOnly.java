@@ -5,8 +5,9 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * While a test waits, Awaitility fails it for an exception of any thread that nobody catches. Tests run beside each other,
- * and some have a log break on purpose: each is to fail for its own reasons only. JUnit finds it by its service file.
+ * JUnit extension that stops Awaitility from failing a waiting test for an uncaught exception in any thread. Tests run
+ * concurrently and some break a log deliberately, so one test's exception must not fail another. JUnit loads the
+ * extension through its service file.
  */
 public final class OwnFailuresOnly implements BeforeAllCallback {
 

@@ -8,17 +8,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/** Each in a process of its own, as Java warns once in a life. */
+/**
+ * Tests the suppression of the JVM's warning about {@code Unsafe}. Each test starts a process, because a JVM warns only
+ * once.
+ */
 class UnsafeWarningTest {
 
     @Test
-    void javaKeepsSilentAboutWhatLibrariesDo() throws Exception {
+    void suppressesTheJvmWarningAboutUnsafeInLibraries() throws Exception {
         assertThat(errorOf("quiet")).isEmpty();
     }
 
-    /** Else the test above would show nothing. */
+    /** Negative control for the test above. */
     @Test
-    void javaWarnsOtherwise() throws Exception {
+    void jvmWarnsWithoutTheSuppression() throws Exception {
         assertThat(errorOf("as it is")).contains("sun.misc.Unsafe::arrayBaseOffset has been called");
     }
 
@@ -38,7 +41,7 @@ class UnsafeWarningTest {
         }
     }
 
-    /** Does what Protocol Buffers do when they are loaded. */
+    /** Uses {@code Unsafe} as Protocol Buffers does when it is loaded. */
     static final class Library {
 
         public static void main(String[] arguments) throws ReflectiveOperationException {

@@ -32,13 +32,13 @@ class CheckupTest {
     class Nodes {
 
         @Test
-        void nothingIsWrongWithThoseThatAreReady() {
+        void readyNodesProduceNoFinding() {
             assertThat(Checkup.ofNodes(cluster(null, ready("n1"), ready("n2")), NOW))
                     .isEmpty();
         }
 
         @Test
-        void withoutALeaderItIsBroken() {
+        void missingLeaderIsAViolation() {
             ClusterReading headless = new ClusterReading(null, 3, List.of(ready("n1")), null, 0, Map.of());
 
             assertThat(Checkup.ofNodes(headless, NOW)).singleElement().satisfies(finding -> {
@@ -48,7 +48,7 @@ class CheckupTest {
         }
 
         @Test
-        void oneThatIsSilentOrSickIsAWarningAndOneThatStartsIsNot() {
+        void unresponsiveOrSickNodeIsAWarningAndStartingNodeIsANote() {
             NodeReading silent = new NodeReading(
                     "n2", "follower", "http://127.0.0.1:8701", NOW, "no connection", null, null, null, null, false);
             NodeReading sick = node("n3", "sick", Duration.ZERO, 1, "http://127.0.0.1:8702", true);
@@ -63,7 +63,7 @@ class CheckupTest {
         }
 
         @Test
-        void oneThatTheLeaderDoesNotReachIsNamed() {
+        void reportsANodeThatTheLeaderCannotReach() {
             NodeReading cutOff = new NodeReading(
                     "n2",
                     "follower",
@@ -92,7 +92,7 @@ class CheckupTest {
         }
 
         @Test
-        void clocksAreLaidBesideEachOther() {
+        void reportsClockSkew() {
             NodeReading fast = node("n2", "ready", Duration.ofSeconds(9), 100L << 30, "https://192.0.2.2", false);
             NodeReading right = node("n1", "ready", Duration.ofSeconds(1), 100L << 30, "https://192.0.2.1", false);
 
@@ -105,7 +105,7 @@ class CheckupTest {
         }
 
         @Test
-        void whoIsLetInIsJudgedByWhereTheNodeListens() {
+        void severityOfAuthenticationFindingsDependsOnTheNodeUrl() {
             assertThat(texts(null, node("n1", "ready", Duration.ZERO, 100L << 30, "http://192.0.2.1", true)))
                     .singleElement()
                     .asString()
@@ -118,7 +118,7 @@ class CheckupTest {
         }
 
         @Test
-        void aRestoreIsRememberedForAWeek() {
+        void reportsARestoreForAWeek() {
             NodeReading node = node("n1", "ready", Duration.ZERO, 100L << 30, "https://192.0.2.1", false);
 
             assertThat(texts(NOW.plusSeconds(60), node))
@@ -133,13 +133,13 @@ class CheckupTest {
         }
 
         @Test
-        void aDiskThatFillsUpIsNoted() {
+        void reportsLowDiskSpace() {
             assertThat(texts(null, node("n1", "ready", Duration.ZERO, 200L << 20, "https://192.0.2.1", false)))
                     .containsExactly("NOTE n1: Its disk has 200 MB left.");
         }
 
         @Test
-        void anUpgradeThatIsHalfDoneNamesWhoKeepsItBack() {
+        void namesTheNodeThatBlocksAnUpgrade() {
             ClusterReading mixed = new ClusterReading(
                     "n1",
                     3,
@@ -161,7 +161,7 @@ class CheckupTest {
         }
 
         @Test
-        void whatWaitsForAMinuteIsAWarningAndAHazardIsWorse() {
+        void branchPendingForAMinuteIsAWarningAndHazardIsAViolation() {
             assertThat(Checkup.ofWaiting(List.of(waiting(0, 59)), NOW)).isEmpty();
             assertThat(Checkup.ofWaiting(List.of(waiting(0, 61)), NOW))
                     .singleElement()
@@ -175,7 +175,7 @@ class CheckupTest {
         }
 
         @Test
-        void oneThatIsDownIsAWarningIfItOwesSomething() {
+        void downParticipantIsAWarningIfItHasPendingBranches() {
             assertThat(Checkup.ofParticipants(
                             List.of(
                                     new ParticipantReading("a", 1, 1, 5, "closed"),

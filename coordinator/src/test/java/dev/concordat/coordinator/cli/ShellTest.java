@@ -13,12 +13,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What can be typed, and what is answered without asking anybody. */
+/** Tests argument parsing and the output that needs no running coordinator. */
 class ShellTest {
 
     private static final String ID = "01M7Z66XP0TCR9DVA21MSKNSQF";
 
-    /** How a command ended. */
+    /** The exit code and output of a command. */
     private record Ended(int code, String out, String err) {}
 
     private static Ended run(Map<String, String> environment, String... words) {
@@ -71,7 +71,7 @@ class ShellTest {
             status --token=hunter2                           | CONCORDAT_TOKEN
             status hunter2=                                  | There is no argument hunter2.
             """)
-    void whatCannotBeDoneIsSaidInOneLine(String line, String reason) {
+    void reportsAnInvalidCommandInOneLine(String line, String reason) {
         Ended refused = run(line);
 
         assertThat(refused.code()).isEqualTo(1);
@@ -91,14 +91,14 @@ class ShellTest {
     }
 
     @Test
-    void thePlaceholderOfACopiedCommandIsNoReason() {
+    void rejectsThePlaceholderOfACopiedCommandAsReason() {
         Ended refused = run(Map.of(), "resolve", ID, "1", "--outcome=aborted", "--reason=" + Advice.REASON);
 
         assertThat(refused.err()).contains("--reason is blank");
     }
 
     @Test
-    void secretsAreNotRepeated() {
+    void doesNotEchoSecrets() {
         assertThat(run("status --token=hunter2").err()).doesNotContain("hunter2");
         assertThat(run("status --coordinator=http://x:hunter2@" + ClosedPort.ADDRESS)
                         .err())
@@ -110,7 +110,7 @@ class ShellTest {
     }
 
     @Test
-    void durationsMayBeShort() {
+    void acceptsShortFormsOfDurations() {
         assertThat(ListCommand.duration("90s")).isEqualTo("PT1M30S");
         assertThat(ListCommand.duration("PT5M")).isEqualTo("PT5M");
         assertThat(ListCommand.duration("1d")).isEqualTo("PT24H");

@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** What an operator reads of one transaction. */
+/** Tests the text that the command line prints for one transaction. */
 class TransactionTextTest {
 
     private static final String ID = "01M7Z66XP0TCR9DVA21MSKNSQF";
@@ -47,7 +47,7 @@ class TransactionTextTest {
     }
 
     @Test
-    void itEndsWithTheCommandToType() {
+    void outputEndsWithTheCommandToRun() {
         String text =
                 text(view("committing", "commit", branch("a", "committed", null), branch("b", "prepared", "gone")));
 
@@ -62,13 +62,13 @@ class TransactionTextTest {
     }
 
     @Test
-    void aHazardCanBeLookedAtAgainOrResolved() {
+    void suggestsRetryOrResolveForAHazard() {
         assertThat(text(view("committing", "commit", branch("b", "hazard", "no row"))))
                 .contains(" retry " + ID, " resolve " + ID + " b --outcome=committed '--reason=", "--outcome=aborted");
     }
 
     @Test
-    void whatAnErrorMeansIsSaid() {
+    void explainsTheLastDeliveryError() {
         assertThat(text(view("aborting", "abort", branch("b", "prepared", "retry: no slots"))))
                 .contains("bank-b is running but cannot execute the decision");
         assertThat(text(view("committing", "commit", branch("b", "prepared", "status 409: Foreign cluster"))))
@@ -78,7 +78,7 @@ class TransactionTextTest {
     }
 
     @Test
-    void anActiveOneBeyondItsDeadlineLacksALeader() {
+    void activeTransactionPastItsDeadlineIndicatesAMissingLeader() {
         assertThat(text(view("active", null, branch("b", "prepared", null))))
                 .contains("the cluster has no leader", " doctor");
         assertThat(TransactionText.of(view("active", null), CREATED.plusSeconds(5), HERE))
@@ -87,12 +87,12 @@ class TransactionTextTest {
     }
 
     @Test
-    void whatOthersWroteCannotSteerTheTerminal() {
+    void escapesTerminalControlCharacters() {
         assertThat(text(view("active", null))).contains("a\\u{1b}[2Jb").doesNotContain("\u001b");
     }
 
     @Test
-    void onlyWhatHasANewAttemptHasBeenAskedAgain() {
+    void retryIsPendingUntilTheBranchHasANewAttempt() {
         TransactionView before = view("committing", "commit", branch("b", "prepared", "gone"));
         BranchView later = new BranchView("b", "bank-b", "prepared", "prepared", 8, "gone", null, null);
 
@@ -104,7 +104,7 @@ class TransactionTextTest {
     }
 
     @Test
-    void whatIsResolvedAgainstTheDecisionIsSaidToBe() {
+    void warnsWhenAResolutionContradictsTheDecision() {
         TransactionView view = view("committing", "commit", branch("b", "hazard", null));
 
         assertThat(ResolveCommand.meaning(view, view.branches().getFirst(), "aborted"))
@@ -114,7 +114,7 @@ class TransactionTextTest {
     }
 
     @Test
-    void whatWaitsIsCountedForEachParticipantTheWorstFirst() {
+    void countsPendingBranchesPerParticipantWorstFirst() {
         TransactionView older = view("committing", "commit", branch("a", "prepared", null), branch("b", "hazard", "x"));
         TransactionView younger = new TransactionView(
                 "01M7Z66XP1TCR9DVA21MSKNSQF",
@@ -137,7 +137,7 @@ class TransactionTextTest {
     }
 
     @Test
-    void agesHaveOneUnit() {
+    void formatsAgesWithOneUnit() {
         assertThat(List.of(81L, 119L, 120L, 7_199L, 7_200L, 172_800L))
                 .extracting(seconds -> Ages.text(Duration.ofSeconds(seconds)))
                 .containsExactly("81 s", "119 s", "2 min", "119 min", "2 h", "2 d");

@@ -1,4 +1,4 @@
-/** Tests of the operator's commands: what they take, what they judge, what they say. */
+/** Tests of the operator's commands: their arguments, checks and output. */
 @NullMarked
 package dev.concordat.coordinator.cli;
 

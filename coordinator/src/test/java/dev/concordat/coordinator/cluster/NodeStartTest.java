@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A node that cannot make itself known tries again, and not all the time. */
+/** Tests that a node whose announcement fails pauses before it retries. */
 class NodeStartTest {
 
     private final AtomicInteger asked = new AtomicInteger();
@@ -60,8 +60,8 @@ class NodeStartTest {
     }
 
     @Test
-    void aRoundThatFailsIsFollowedByThePauseToo() {
-        // Whoever pauses notices; whoever comes again at once does not.
+    void pausesAfterAFailedRound() {
+        // A loop that pauses detects the interrupt; one that retries immediately does not.
         Thread.currentThread().interrupt();
 
         assertThatThrownBy(() -> start.keep(new ClusterNode("n1", "http://localhost:8700", 1, "test")))

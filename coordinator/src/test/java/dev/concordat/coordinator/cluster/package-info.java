@@ -1,4 +1,4 @@
-/** Tests of how a node makes itself known. */
+/** Tests of how a node announces itself to the cluster. */
 @NullMarked
 package dev.concordat.coordinator.cluster;
 

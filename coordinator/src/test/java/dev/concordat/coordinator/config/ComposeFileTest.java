@@ -18,7 +18,7 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.yaml.snakeyaml.Yaml;
 
-/** The Compose file is whole, and its coordinators understand what it tells them. No container runs here. */
+/** Checks that the Compose file is consistent and that coordinators accept its variables. Runs no container. */
 class ComposeFileTest {
 
     private final Map<String, Map<String, Object>> file = read();
@@ -37,7 +37,7 @@ class ComposeFileTest {
     }
 
     @Test
-    void servicesAndVolumesThatAreNamedAreThere() {
+    void referencedServicesAndVolumesExist() {
         services.forEach((name, service) -> {
             assertThat(services.keySet())
                     .as(name)
@@ -58,7 +58,7 @@ class ComposeFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"n1", "n2", "n3"})
-    void aCoordinatorUnderstandsItsVariables(String node) {
+    void coordinatorAcceptsItsVariables(String node) {
         Map<String, Object> variables = new HashMap<>();
         map(map(services.get(node)).get("environment"))
                 .forEach((name, value) ->

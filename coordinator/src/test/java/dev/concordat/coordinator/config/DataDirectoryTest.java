@@ -15,7 +15,7 @@ class DataDirectoryTest {
     private Path parent;
 
     @Test
-    void isMadeAndHeldUntilClosed() throws IOException {
+    void directoryIsCreatedAndLockedUntilClosed() throws IOException {
         Path path = parent.resolve("a/b");
         try (DataDirectory held = DataDirectory.hold(path)) {
             assertThat(held.path()).isDirectory();
@@ -28,7 +28,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void aFileInItsPlaceIsRefused() throws IOException {
+    void rejectsAFileInPlaceOfTheDirectory() throws IOException {
         Path file = Files.createFile(parent.resolve("file"));
         assertThatThrownBy(() -> DataDirectory.hold(file.resolve("below")))
                 .isInstanceOf(ConfigurationFault.class)

@@ -28,7 +28,7 @@ import org.springframework.util.ClassUtils;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Every property of the coordinator, in every spelling, is either read by the binder or reported, and never both. */
+/** Checks that every spelling of every coordinator property is either bound or reported, but never both. */
 class EverySpellingTest {
 
     private final JsonNode metadata =

@@ -14,7 +14,7 @@ import org.springframework.boot.web.server.autoconfigure.ServerProperties;
 class FreeAddressTest {
 
     @Test
-    void aTakenPortIsRefusedAndAFreeOneIsNot() throws IOException {
+    void rejectsAPortInUseAndAcceptsAFreeOne() throws IOException {
         RaftOptions.Member self;
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             self = new RaftOptions.Member("n1", "127.0.0.1", taken.getLocalPort());
@@ -26,7 +26,7 @@ class FreeAddressTest {
     }
 
     @Test
-    void aTakenPortOfTheApiIsFoundBeforeTheLogIsOpened() throws IOException {
+    void detectsAnApiPortInUseBeforeOpeningTheLog() throws IOException {
         ServerProperties server = new ServerProperties();
         server.setAddress(InetAddress.getLoopbackAddress());
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {

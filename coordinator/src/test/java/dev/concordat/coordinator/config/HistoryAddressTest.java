@@ -25,7 +25,7 @@ class HistoryAddressTest {
                 "jdbc:postgresql://[::1]/history",
                 "jdbc:postgresql:history"
             })
-    void addressesOfPostgreSqlAreTaken(String url) {
+    void acceptsPostgreSqlUrls(String url) {
         assertThat(HistoryAddress.check("c", history(url, Duration.ofDays(1)), DATA)
                         .url())
                 .isEqualTo(url);
@@ -35,7 +35,7 @@ class HistoryAddressTest {
     @ValueSource(
             strings = {"", "postgres://db/history", "jdbc:mysql://db/history", "jdbc:postgresql://ann:secret@db/history"
             })
-    void othersStopTheStartAndAreNotRepeated(String url) {
+    void otherUrlsFailStartupAndAreNotEchoed(String url) {
         assertThatThrownBy(() -> HistoryAddress.check("c", history(url, Duration.ofDays(1)), DATA))
                 .isInstanceOf(ConfigurationFault.class)
                 .hasMessageContaining("concordat.history.url")
@@ -43,7 +43,7 @@ class HistoryAddressTest {
     }
 
     @Test
-    void nobodyKeepsItForNoTimeOrForEver() {
+    void rejectsANonPositiveOrExcessiveRetention() {
         for (Duration keep : new Duration[] {Duration.ZERO, Duration.ofDays(-1), Duration.ofDays(4_000)}) {
             assertThatThrownBy(() -> HistoryAddress.check("c", history("jdbc:postgresql://db/history", keep), DATA))
                     .isInstanceOf(ConfigurationFault.class)

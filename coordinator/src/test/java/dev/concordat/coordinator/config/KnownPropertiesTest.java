@@ -16,7 +16,7 @@ import org.springframework.core.env.SimpleCommandLinePropertySource;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.mock.env.MockEnvironment;
 
-/** Which options and environment variables stop a node. */
+/** Tests which options and environment variables make a node's startup fail. */
 class KnownPropertiesTest {
 
     private static void check(Map<String, Object> variables, String... options) {

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Resolves no name and opens no socket. */
+/** Tests the wait for the node's host name to resolve, without real lookups or sockets. */
 class OwnNameTest {
 
     private static final String NAME = "concordat-0.concordat-nodes";

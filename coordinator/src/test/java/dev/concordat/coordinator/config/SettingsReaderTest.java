@@ -31,7 +31,7 @@ class SettingsReaderTest {
 
     private static NodeSettings read(Map<String, String> properties) {
         StandardEnvironment environment = new StandardEnvironment();
-        // Those of the test's own process, such as concordat.seeds, are no settings of a node.
+        // System properties of the test process, such as concordat.seeds, are not node settings.
         environment.getPropertySources().remove(StandardEnvironment.SYSTEM_PROPERTIES_PROPERTY_SOURCE_NAME);
         environment.getPropertySources().addFirst(new MapPropertySource("test", new HashMap<>(properties)));
         new KnownProperties().check(environment);
@@ -45,7 +45,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void nothingConfiguredIsAClusterOfOne() {
+    void defaultsToASingleNodeCluster() {
         NodeSettings settings = read(Map.of());
         assertThat(settings.node()).isEqualTo("n1");
         assertThat(settings.members()).hasSize(1);
@@ -120,25 +120,25 @@ class SettingsReaderTest {
     }
 
     @Test
-    void aTokenOpensOtherAddresses() {
+    void tokenAllowsANonLoopbackApiAddress() {
         assertThat(read(Map.of("server.address", "0.0.0.0", "concordat.security.token", "a-long-secret")))
                 .isNotNull();
     }
 
     @Test
-    void aTrustedNetworkOpensTheLog() {
+    void trustedNetworkAllowsANonLoopbackRaftAddress() {
         assertThat(read(Map.of("concordat.raft.address", "10.0.0.1:8801", "concordat.raft.trusted-network", "true")))
                 .isNotNull();
     }
 
     @Test
-    void certificatesOpenTheLogToo() {
+    void certificatesAllowANonLoopbackRaftAddress() {
         assertThat(read(Map.of("concordat.raft.address", "10.0.0.1:8801", "concordat.raft.ssl-bundle", "members")))
                 .isNotNull();
     }
 
     @Test
-    void certificatesOfClientsOpenOtherAddresses() {
+    void clientCertificatesAllowANonLoopbackApiAddress() {
         NodeSettings settings = read(Map.of(
                 "server.address", "0.0.0.0",
                 "server.ssl.client-auth", "want",
@@ -150,7 +150,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void namedTokensOpenOtherAddresses(@TempDir Path directory) throws IOException {
+    void namedTokensAllowANonLoopbackApiAddress(@TempDir Path directory) throws IOException {
         Path tokens = Files.writeString(directory.resolve("tokens"), "shop client token-of-shop-1234");
         assertThat(read(Map.of("server.address", "0.0.0.0", "concordat.security.token-file", tokens.toString()))
                         .accessRules()
@@ -159,12 +159,12 @@ class SettingsReaderTest {
     }
 
     @Test
-    void anAuthorizationServerOpensOtherAddresses() {
+    void authorizationServerAllowsANonLoopbackApiAddress() {
         assertThat(read(jwt("server.address", "0.0.0.0")).accessRules().asksWhoItIs())
                 .isTrue();
     }
 
-    /** Complete, but for one more setting or another one. */
+    /** Returns complete JWT settings, with one setting added or replaced. */
     private static Map<String, String> jwt(String name, String value) {
         Map<String, String> settings = new HashMap<>(Map.of(
                 "concordat.security.jwt.issuer", "https://login.example",
@@ -265,7 +265,7 @@ class SettingsReaderTest {
     }
 
     @Test
-    void otherPropertiesOfSpringAreItsOwnBusiness() {
+    void acceptsOtherSpringProperties() {
         assertThat(read(Map.of(
                         "server.port", "0",
                         "server.ssl.bundle", "x",
@@ -278,7 +278,7 @@ class SettingsReaderTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("faults")
-    void aFaultIsOneParagraphThatNamesTheProperty(Fault fault) {
+    void errorIsOneParagraphThatNamesTheProperty(Fault fault) {
         assertThatThrownBy(() -> read(fault.properties()))
                 .isInstanceOf(ConfigurationFault.class)
                 .hasMessageContaining(fault.named())

@@ -11,12 +11,12 @@ class TraceAddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"https://tracing.example/search?id={transaction}", "https://tracing.example/trace/{trace}"})
-    void anAddressWithAPlaceForAnIdIsTaken(String url) {
+    void acceptsAUrlWithAnIdPlaceholder(String url) {
         assertThat(TraceAddress.check(url)).isEqualTo(url);
     }
 
     @Test
-    void noAddressIsNoLink() {
+    void missingUrlProducesNoLink() {
         assertThat(TraceAddress.check(null)).isNull();
     }
 
@@ -28,7 +28,7 @@ class TraceAddressTest {
                 "/search?id={transaction}",
                 "https://tracing.example/a b/{transaction}"
             })
-    void whatABrowserMustNotOpenOrThatLeadsNowhereStopsTheStart(String url) {
+    void unsafeOrUnusableUrlFailsStartup(String url) {
         assertThatThrownBy(() -> TraceAddress.check(url)).hasMessageContaining("concordat.console.trace-url");
     }
 }

@@ -1,4 +1,4 @@
-/** Tests of what is said to whoever configures a node wrongly. */
+/** Tests of configuration validation and its error messages. */
 @NullMarked
 package dev.concordat.coordinator.config;
 

@@ -26,7 +26,7 @@ class BacklogTest {
     private int made;
 
     @Test
-    void whatIsOnItsWayIsNotStuck() {
+    void recentDeliveryIsNotStuck() {
         commit("bank");
 
         Backlog backlog = Backlog.of(state, START.plus(Backlog.PATIENCE));
@@ -37,7 +37,7 @@ class BacklogTest {
     }
 
     @Test
-    void whoeverHasOwedForLongIsNamed() {
+    void namesAParticipantWithOverdueBranches() {
         TransactionId id = commit("bank");
 
         Stuck stuck =
@@ -55,7 +55,7 @@ class BacklogTest {
     }
 
     @Test
-    void aDeliveryThatFailedCountsAtOnceWithItsEvidence() {
+    void failedDeliveryIsStuckImmediatelyAndShowsItsError() {
         apply(new Command.ReportFailure(commit("bank"), ONE, "no connection", new LogTime(START.toEpochMilli() + 500)));
 
         Stuck.Debt debt = only(Backlog.of(state, START).stuck());
@@ -66,7 +66,7 @@ class BacklogTest {
     }
 
     @Test
-    void hazardsComeFirstHoweverNew() {
+    void listsHazardsFirstRegardlessOfAge() {
         for (int each = 0; each < Backlog.DEBTS_SHOWN + 5; each++) {
             commit("bank");
         }
@@ -85,7 +85,7 @@ class BacklogTest {
     }
 
     @Test
-    void manyDebtorsAreCountedAndNotAllShown() {
+    void countsAllOverdueParticipantsButListsOnlySome() {
         for (int each = 0; each < Backlog.DEBTORS_SHOWN + 3; each++) {
             commit("bank-" + each);
         }
@@ -98,7 +98,7 @@ class BacklogTest {
     }
 
     @Test
-    void abortsAreOwedToo() {
+    void includesUnacknowledgedAborts() {
         apply(new Command.DecideAbort(id(), AbortReason.REQUESTED, null, List.of(branch("bank"))));
 
         Backlog backlog = Backlog.of(state, START.plusSeconds(60));
@@ -108,7 +108,7 @@ class BacklogTest {
     }
 
     @Test
-    void whatNobodyDecidesIsCountedOnceItsDeadlineIsWellPast() {
+    void countsAnUndecidedTransactionWellPastItsDeadline() {
         apply(new Command.Begin(id(), "transfer", Duration.ofSeconds(10)));
 
         assertThat(Backlog.of(state, START.plusSeconds(15)).stuck().undecided()).isZero();
@@ -117,7 +117,7 @@ class BacklogTest {
     }
 
     @Test
-    void whatHasEndedIsNoBacklog() {
+    void excludesFinishedTransactions() {
         apply(new Command.Acknowledge(commit("bank"), ONE));
 
         assertThat(Backlog.of(state, START.plusSeconds(60)))

@@ -14,11 +14,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.core.io.ClassPathResource;
 
-/** The colours of the console by the formula of WCAG 2: text 4.5 to 1, edges of controls and marks 3 to 1, in both themes. */
+/**
+ * Checks the console's colours against the WCAG 2 contrast ratios in both themes: 4.5:1 for text, and 3:1 for control
+ * borders and marks.
+ */
 class ContrastTest {
 
     private static final Pattern COLOUR = Pattern.compile("--([a-z-]+): #([0-9a-f]{6});");
-    /** No number, so that a colour without a value fails its test. */
+    /** Not a number, so that a colour without a value fails its test. */
     private static final String MISSING = "no such colour";
 
     private static final double TEXT = 4.5;
@@ -44,7 +47,7 @@ class ContrastTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pairs")
-    void canBeRead(Pair pair) throws IOException {
+    void coloursHaveSufficientContrast(Pair pair) throws IOException {
         Map<String, String> colours = colours(pair.theme());
 
         double front = luminance(colours.getOrDefault(pair.front(), MISSING));

@@ -29,7 +29,7 @@ class TallyTest {
     private final Tally tally = new Tally();
 
     @Test
-    void aSecondHasWhatEndedInItAndHowLongThatTook() {
+    void recordsFinishedTransactionsAndTheirDurationPerSecond() {
         for (int millis = 1; millis <= 100; millis++) {
             end(new Command.DecideCommit(ID, BRANCHES), millis);
         }

@@ -1,3 +1,4 @@
+/** Tests of the web console's backlog, statistics and colours. */
 @NullMarked
 package dev.concordat.coordinator.console;
 

@@ -46,7 +46,7 @@ class DeadlineWatchTest {
     }
 
     @Test
-    void whatHasExpiredIsProposedOnceWhileItIsUnderWay() {
+    void doesNotRepeatAnExpiryProposalThatIsInFlight() {
         watch.leading(state);
         watch.look();
         assertThat(submitted).isEmpty();
@@ -59,7 +59,7 @@ class DeadlineWatchTest {
     }
 
     @Test
-    void whatCouldNotEvenBeSubmittedForLackOfMemoryIsProposedAgain() {
+    void retriesAProposalWhoseSubmissionRanOutOfMemory() {
         AtomicInteger attempts = new AtomicInteger();
         DeadlineWatch unlucky = new DeadlineWatch(
                 command -> {
@@ -81,7 +81,7 @@ class DeadlineWatchTest {
     }
 
     @Test
-    void theTickerOutlivesAnErrorOfItsAction() {
+    void tickerSurvivesAnErrorInItsAction() {
         AtomicInteger looks = new AtomicInteger();
         try (Ticker ticker = new Ticker(
                 () -> {
@@ -97,7 +97,7 @@ class DeadlineWatchTest {
     }
 
     @Test
-    void aProposalThatFailedIsMadeAgain() {
+    void retriesAFailedProposal() {
         watch.leading(state);
         now += 1_001;
         watch.look();

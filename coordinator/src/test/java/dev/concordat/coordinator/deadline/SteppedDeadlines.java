@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
-/** The real watch, looked at when a simulation says so. */
+/** Runs the production deadline watch one check at a time, driven by a simulation. */
 public final class SteppedDeadlines {
 
     private final DeadlineWatch watch;
@@ -20,7 +20,7 @@ public final class SteppedDeadlines {
         return watch;
     }
 
-    /** Nothing that it proposed is still under way. */
+    /** Returns whether none of its proposals is in flight. */
     public boolean isIdle() {
         return watch.isIdle();
     }

@@ -26,15 +26,15 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.yaml.snakeyaml.Yaml;
 
-/** The files for installing a cluster say what Kubernetes and the coordinator understand. No cluster of it runs here. */
+/** Checks that the deployment files are valid for Kubernetes and the coordinator. Runs no cluster. */
 class DeploymentFilesTest {
 
     private static final Path ROOT = Path.of("..");
     private static final Path KUBERNETES = Path.of("deploy", "kubernetes");
-    /** Not those that Compose puts in by itself. */
+    /** Excludes the variables that Compose substitutes itself. */
     private static final Pattern VARIABLE = Pattern.compile("(?<![{])\\bCONCORDAT_[A-Z_]+");
 
-    /** What checks a manifest, unknown fields included. */
+    /** The validator for each kind of manifest, which also detects unknown fields. */
     private static final Map<String, Check> KINDS = Map.of(
             "Namespace", V1Namespace::validateJsonElement,
             "StatefulSet", V1StatefulSet::validateJsonElement,
@@ -49,7 +49,7 @@ class DeploymentFilesTest {
     }
 
     @Test
-    void manifestsSayWhatKubernetesUnderstands() throws IOException {
+    void manifestsAreValidForKubernetes() throws IOException {
         Map<String, Object> kustomization = new Yaml().load(Files.readString(KUBERNETES.resolve("kustomization.yaml")));
         List<?> resources = (List<?>) kustomization.get("resources");
         assertThat(resources).isNotEmpty();
@@ -63,9 +63,9 @@ class DeploymentFilesTest {
         }
     }
 
-    /** Where memory is short no node is ready, and it stays short unless leases and inquiries still get through. */
+    /** When memory is low no node is ready, and memory stays low unless leases and inquiries still reach the nodes. */
     @Test
-    void nodesThatTakeNoNewWorkAreReachedAllTheSame() throws IOException {
+    void servicesPublishNodesThatAreNotReady() throws IOException {
         for (Object service : new Yaml().loadAll(Files.readString(KUBERNETES.resolve("services.yaml")))) {
             assertThat(new Gson()
                             .toJsonTree(service)
@@ -77,7 +77,7 @@ class DeploymentFilesTest {
         }
     }
 
-    /** A variable that names no property would be ignored in silence. */
+    /** A variable that matches no property would be silently ignored. */
     @Test
     void everyVariableNamesAProperty() throws IOException {
         Set<String> known = properties();
@@ -96,7 +96,7 @@ class DeploymentFilesTest {
         }
     }
 
-    /** Of coordinators and services, as variables are written. */
+    /** Returns the properties of coordinators and services, spelled as environment variables. */
     private static Set<String> properties() throws IOException {
         return Pattern.compile("^\\| `(concordat\\.[a-z0-9.-]+)`", Pattern.MULTILINE)
                 .matcher(Files.readString(ROOT.resolve("docs").resolve("configuration.md")))

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The update script, with a fake kubectl that keeps its pods in a file. */
+/** Tests the update script with a fake kubectl that stores its pods in a file. */
 @DisabledOnOs(OS.WINDOWS)
 class UpdateScriptTest {
 

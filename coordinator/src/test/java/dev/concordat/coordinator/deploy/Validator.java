@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Somebody else's program that reads our files. */
+/** A third-party program that validates the project's files. */
 public record Validator(Path program) {
 
-    /** Where it is on the {@code PATH}. */
+    /** Finds the program on the {@code PATH}. */
     public static Optional<Validator> find(String name) {
         return Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .map(directory -> Path.of(directory, name))
@@ -24,7 +24,7 @@ public record Validator(Path program) {
                 .map(Validator::new);
     }
 
-    /** What it says, which has to be that all is well. */
+    /** Runs the program, asserts that it succeeds, and returns its output. */
     public String accepts(Path directory, String... arguments) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(arguments));

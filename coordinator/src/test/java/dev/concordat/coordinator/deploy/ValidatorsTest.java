@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Those who would run the files for installing a cluster understand them, where they are on the machine. */
+/** Validates the deployment files with the tools that would run them, if those are installed. */
 class ValidatorsTest {
 
     private static final Path ROOT = Path.of("..");
@@ -32,9 +32,9 @@ class ValidatorsTest {
                 .contains("history", "grafana");
     }
 
-    /** With the files of the directory it is made of, as a user would have them. */
+    /** Includes the files of the base directory, laid out as a user would have them. */
     @Test
-    void kustomizeMakesTheOverlayOfTheGuide(@TempDir Path copy) throws IOException, InterruptedException {
+    void kustomizeBuildsTheOverlayFromTheGuide(@TempDir Path copy) throws IOException, InterruptedException {
         Validator kubectl = here("kubectl");
         Path base = Files.createDirectories(copy.resolve("coordinator/deploy/kubernetes"));
         try (Stream<Path> files = Files.list(Path.of("deploy", "kubernetes"))) {

@@ -8,7 +8,7 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
-/** The ioctl with which ext4 and XFS stop at once and write nothing more, their journal neither. */
+/** Simulates a power failure with the ioctl that makes ext4 and XFS stop writing immediately, even to their journal. */
 final class PowerCut {
 
     private static final long FS_IOC_SHUTDOWN = 0x8004587dL;

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
 /**
- * A mounted file system of this test alone. Every use of it skips the test, with the reason, where this user may not mount.
+ * A file system mounted for a single test. If the current user may not mount, any use skips the test with the reason.
  */
 public final class TestDisk implements AutoCloseable {
 
@@ -28,12 +28,12 @@ public final class TestDisk implements AutoCloseable {
         this.mountCommand = mountCommand;
     }
 
-    /** A file system in memory, which is full as soon as that much is in it. */
+    /** Mounts an in-memory file system of the given capacity. */
     public static TestDisk inMemory(int megabytes) {
         return mounted(List.of("mount", "-t", "tmpfs", "-o", "size=" + megabytes + "m", "tmpfs"));
     }
 
-    /** An ext4 on a loop device, which can be frozen and lose its power. */
+    /** Mounts ext4 on a loop device, which supports freezing and power cuts. */
     public static TestDisk ext4(int megabytes) {
         try {
             Path image = Files.createTempFile("concordat-disk-", ".img");
@@ -63,12 +63,12 @@ public final class TestDisk implements AutoCloseable {
         return directory;
     }
 
-    /** Whatever is not yet on the disk is lost, and every further write fails, until {@link #remount}. */
+    /** Discards all unflushed data and makes every further write fail, until {@link #remount}. */
     public void cutPower() {
         PowerCut.of(directory);
     }
 
-    /** Mounts anew what is on the disk. Nobody may have files open on it. */
+    /** Mounts the disk's contents again. No file on it may be open. */
     public void remount() {
         Awaitility.await("unmounting").atMost(BOUND).until(() -> run("umount", directory.toString()) == 0);
         if (!mount()) {
@@ -76,10 +76,10 @@ public final class TestDisk implements AutoCloseable {
         }
     }
 
-    /** Lets every write hang until the result is closed, at the latest until the time is over. */
+    /** Blocks every write until the result is closed or the timeout expires. */
     public AutoCloseable freeze(Duration atMost) {
         String path = directory.toString();
-        // The guard thaws even if this process dies.
+        // The guard process thaws the file system even if this process dies.
         Process guard = start("sh", "-c", "sleep " + atMost.toSeconds() + "; fsfreeze -u " + path);
         if (run("fsfreeze", "-f", path) != 0) {
             throw new IllegalStateException("the file system could not be frozen");
@@ -120,7 +120,7 @@ public final class TestDisk implements AutoCloseable {
         }
     }
 
-    /** Unmounts, waiting for those who still have files open. */
+    /** Unmounts, waiting for open files to be closed. */
     @Override
     public void close() throws IOException {
         Awaitility.await("unmounting").atMost(BOUND).until(() -> run("umount", directory.toString()) == 0);

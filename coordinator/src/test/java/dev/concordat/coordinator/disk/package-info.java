@@ -1,4 +1,4 @@
-/** File systems of a test's own, on which disks can be filled, frozen and cut off. Needs root. */
+/** Per-test file systems that simulate full disks, frozen disks and power cuts. They require root. */
 @NullMarked
 package dev.concordat.coordinator.disk;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** What opens and closes a circuit; how long targets are remembered has {@link CircuitsTest}. */
+/** Tests when a circuit opens and closes. {@link CircuitsTest} covers how long targets are retained. */
 class CircuitJudgementTest {
 
     private static final CircuitSettings SETTINGS = CircuitSettings.DEFAULT;
@@ -30,7 +30,7 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void silenceAndRefusedConnectionsOpenIt() {
+    void timeoutsAndRefusedConnectionsOpenTheCircuit() {
         deliver(new CallResult.NoAnswer("silence"), 3);
         assertThat(circuits.of(BANK)).isEqualTo(Circuit.CLOSED);
         deliver(new CallResult.NotReached("refused"), 2);
@@ -40,14 +40,14 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void whoAnswersWhateverItIsIsThere() {
+    void anyResponseCountsAsReachable() {
         deliver(new CallResult.Unusable("status 500"), SETTINGS.window());
         deliver(new CallResult.NotReached("refused"), 4);
         assertThat(circuits.of(BANK)).isEqualTo(Circuit.CLOSED);
     }
 
     @Test
-    void oneCallAtATimeFindsOutWhetherItIsBackAndEachWaitIsLonger() {
+    void allowsOneProbeAtATimeWithGrowingWaits() {
         deliver(new CallResult.NotReached("refused"), SETTINGS.minimumCalls());
         for (Duration wait : new Duration[] {
             Duration.ofMillis(1_000),
@@ -69,7 +69,7 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void aReasonToLookLetsOneCallThroughAtOnce() {
+    void recheckAllowsOneProbeImmediately() {
         deliver(new CallResult.NotReached("refused"), SETTINGS.minimumCalls());
 
         circuits.lookAgain(TARGET);
@@ -80,7 +80,7 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void aReasonToLookChangesNothingAboutOneThatIsClosed() {
+    void recheckDoesNotAffectAClosedCircuit() {
         deliver(new CallResult.NotReached("refused"), 1);
 
         circuits.lookAgain(TARGET);
@@ -89,7 +89,7 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void anErrorOfATargetThatIsBackClosesIt() {
+    void errorResponseToAProbeClosesTheCircuit() {
         deliver(new CallResult.NotReached("refused"), SETTINGS.minimumCalls());
         now += SETTINGS.firstWait().toMillis() + 1;
 
@@ -99,7 +99,7 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void eachUseOfATargetKeepsItFromBeingForgotten() {
+    void usingATargetPreventsItsEviction() {
         deliver(new CallResult.NotReached("refused"), SETTINGS.minimumCalls());
         now += Circuits.KEPT.toMillis() - 1;
         circuits.release(TARGET);
@@ -111,7 +111,7 @@ class CircuitJudgementTest {
     }
 
     @Test
-    void theTargetNotUsedForLongestMakesRoom() {
+    void evictsTheLeastRecentlyUsedTarget() {
         deliver(new CallResult.NotReached("refused"), SETTINGS.minimumCalls());
         for (int i = 1; i < Circuits.MAX_TARGETS; i++) {
             circuits.release(new Target(new ParticipantName("p" + i), null));

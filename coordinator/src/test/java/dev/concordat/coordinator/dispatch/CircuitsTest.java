@@ -7,7 +7,7 @@ import dev.concordat.protocol.ParticipantName;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** Which targets are remembered, and for how long. */
+/** Tests which targets are retained, and for how long. */
 class CircuitsTest {
 
     private static final Target GONE = new Target(new ParticipantName("gone"), null);
@@ -25,7 +25,7 @@ class CircuitsTest {
     }
 
     @Test
-    void aTargetThatIsUsedIsRemembered() {
+    void retainsATargetInUse() {
         open(GONE);
         now += Circuits.KEPT.toMillis() - 1;
 
@@ -35,7 +35,7 @@ class CircuitsTest {
     }
 
     @Test
-    void aTargetThatNobodyHasUsedForLongIsForgottenWhenAnotherOneComes() {
+    void evictsALongUnusedTargetWhenAnotherIsAdded() {
         open(GONE);
         now += Circuits.KEPT.toMillis();
 

@@ -29,19 +29,19 @@ class DeliveryAnswerTest {
     }
 
     @Test
-    void doneIsDone() {
+    void doneResultCompletesACommitOrAbort() {
         assertAnswer(Decision.COMMIT, word("done", null)).isEqualTo(new DeliveryAnswer.Done());
         assertAnswer(Decision.ABORT, word("done", null)).isEqualTo(new DeliveryAnswer.Done());
     }
 
     @Test
-    void retryIsAFailureOfOneThatIsInReach() {
+    void retryResultIsAFailureOfAReachableParticipant() {
         assertAnswer(Decision.COMMIT, word("retry", null)).isEqualTo(new DeliveryAnswer.Failed("retry", false));
         assertAnswer(Decision.ABORT, word("retry", "busy")).isEqualTo(new DeliveryAnswer.Failed("retry: busy", false));
     }
 
     @Test
-    void hazardIsKnownToCommitsOnly() {
+    void hazardResultIsValidOnlyForCommits() {
         assertAnswer(Decision.COMMIT, word("hazard", "gone")).isEqualTo(new DeliveryAnswer.Hazard("gone"));
         assertAnswer(Decision.ABORT, word("hazard", "gone"))
                 .isInstanceOfSatisfying(DeliveryAnswer.Failed.class, failed -> assertThat(failed.why())
@@ -49,7 +49,7 @@ class DeliveryAnswerTest {
     }
 
     @Test
-    void callsThatFailSayWhyAndWhetherAnybodyWasThere() {
+    void failedCallsReportTheCauseAndReachability() {
         assertAnswer(Decision.COMMIT, new CallResult.Unusable("status 500"))
                 .isEqualTo(new DeliveryAnswer.Failed("status 500", false));
         assertAnswer(Decision.COMMIT, new CallResult.NoAnswer("silence"))
@@ -61,7 +61,7 @@ class DeliveryAnswerTest {
     }
 
     @Test
-    void noResultIsAFailure() {
+    void missingResultIsAFailure() {
         assertAnswer(Decision.COMMIT, new CallResult.Answered(List.of()))
                 .isEqualTo(new DeliveryAnswer.Failed("the answer has no result for this branch", false));
     }

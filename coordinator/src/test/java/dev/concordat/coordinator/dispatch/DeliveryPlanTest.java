@@ -75,7 +75,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void whatComesDuringACallLeavesTogetherWhenItEnds() {
+        void batchesDeliveriesThatArriveDuringACall() {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             Call first = only();
@@ -91,7 +91,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aCallThatTakesLongHoldsUpTheOthersForAMomentOnly() {
+        void slowCallDelaysOtherDeliveriesOnlyBriefly() {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             only();
@@ -106,7 +106,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aFullCallDoesNotWaitForOneUnderWay() {
+        void fullBatchDoesNotWaitForACallInFlight() {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             only();
@@ -119,7 +119,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void commitsAndAbortsTravelApart() {
+        void sendsCommitsAndAbortsInSeparateCalls() {
             for (int i = 0; i < 5; i++) {
                 core.commit(prepared("1", "bank-a"));
                 core.abort(prepared("1", "bank-a"));
@@ -136,7 +136,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aParticipantWithCallsUnderWayKeepsNoOtherWaiting() {
+        void callsInFlightToOneParticipantDoNotDelayAnother() {
             for (int i = 0; i < 5 * 256; i++) {
                 core.commit(prepared("1", "bank-a"));
             }
@@ -153,7 +153,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aBranchWithAnAddressOfItsOwnIsCalledThere() {
+        void usesABranchsOwnCallbackUrl() {
             core.commit(FakeCore.at("1", "bank-a", "http://localhost:9/x", Vote.PREPARED));
             loadAll();
 
@@ -161,7 +161,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void theSameDeliveryIsNotSentTwiceAtOnce() {
+        void doesNotSendTheSameDeliveryTwiceConcurrently() {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             loadAll();
@@ -190,7 +190,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void doneIsAcknowledgedAndForgotten() {
+        void doneResultIsAcknowledgedAndRemovedFromThePlan() {
             finish(call, answer("done"));
 
             assertThat(core.submitted(Command.Acknowledge.class)).hasSize(1);
@@ -199,7 +199,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void anAcknowledgementThatGotLostIsAskedForAgain() {
+        void redeliversAfterALostAcknowledgement() {
             core.available = false;
             finish(call, answer("done"));
             core.available = true;
@@ -211,7 +211,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aHazardIsNotSentAgainUntilAnOperatorSaysRetry() {
+        void doesNotRedeliverAHazardUntilAnOperatorRetries() {
             finish(call, answer("hazard"));
             core.now += 3_600_000;
             loadAll();
@@ -224,7 +224,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void whatAnOperatorAsksForWhileTheHazardIsOnItsWayToTheLogIsSent() {
+        void honoursAnOperatorRetryWhileTheHazardReportIsInFlight() {
             List<DeliveryPlan.Report> onTheirWay = plan.ended(call, answer("hazard"), core.now);
             plan.deliverNow(call.deliveries().getFirst(), core.now);
             onTheirWay.forEach(DeliveryPlanTest.this::submit);
@@ -248,7 +248,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void resultsThatSayNothingAboutTheBranchAreUnknown() {
+        void missingUnknownOrContradictoryResultsAreFailures() {
             BranchResult other = new BranchResult(core.id().value(), "1", "done", null);
             BranchResult sibling = new BranchResult(id.value(), "2", "done", null);
             finish(call, new CallResult.Answered(List.of(other, sibling)));
@@ -266,7 +266,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void anAbortKnowsNoHazard() {
+        void hazardResultForAnAbortIsAFailure() {
             TransactionId aborted = core.abort(prepared("1", "bank-b"));
             loadAll();
             finish(only(), new CallResult.Answered(List.of(new BranchResult(aborted.value(), "1", "hazard", null))));
@@ -276,7 +276,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aResolvedBranchIsNotToldAnyMore() {
+        void stopsDeliveringToAResolvedBranch() {
             finish(call, answer("retry"));
             core.apply(new Command.Resolve(
                     id, new BranchId("1"), new Resolution(Resolution.Found.COMMITTED, "gone", "me")));
@@ -309,7 +309,7 @@ class DeliveryPlanTest {
     class BackOffAndCircuit {
 
         @Test
-        void theWaitGrowsToItsCapAndNotBeyond() {
+        void backOffGrowsUpToItsCap() {
             BackOff backOff = new BackOff(
                     DispatchSettings.DEFAULT.firstBackOff(), DispatchSettings.DEFAULT.maxBackOff(), new Random(SEED));
 
@@ -330,7 +330,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aTargetThatIsBackIsFoundWithAFewBranchesAndThenGetsAll() {
+        void probesATargetWithAFewBranchesAndThenSendsTheRest() {
             failUntilOpen();
             core.now += 1_100;
 
@@ -347,7 +347,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aPlanThatIsGivenUpDoesNotKeepTheCircuitHalfOpen() {
+        void abandonedPlanDoesNotKeepTheCircuitHalfOpen() {
             failUntilOpen();
             core.now += 1_100;
             assertThat(next()).hasSize(1);
@@ -360,7 +360,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void anInstanceThatComesUpIsTriedAtOnce() {
+        void triesANewInstanceImmediately() {
             failUntilOpen();
 
             core.register("bank-a", "2", "http://localhost:3");
@@ -370,7 +370,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aParticipantThatRefusesToAnswerDoesNotOpenTheCircuit() {
+        void errorResponsesDoNotOpenTheCircuit() {
             core.commit(prepared("1", "bank-a"));
             loadAll();
             for (int i = 0; i < 20; i++) {
@@ -381,7 +381,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void theLogIsToldOnceThatAParticipantIsOutOfReachAndOnceThatItIsBack() {
+        void reportsAnOutageAndItsEndToTheLogOnceEach() {
             failUntilOpen();
             core.now += 1_100;
             finish(only(), REFUSED);
@@ -400,7 +400,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aNodeThatCouldNotCallHasNotFoundItBack() {
+        void probeThatWasNotSentDoesNotCloseTheCircuit() {
             failUntilOpen();
             core.now += 1_100;
             finish(only(), new CallResult.NotCalled("no connection to spare"));
@@ -416,7 +416,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void aBranchThatIsDueWhileItsParticipantIsOutOfReachSaysWhyItWaits() {
+        void reportsWhyABranchOfAnUnreachableParticipantIsDelayed() {
             failUntilOpen();
             next();
 
@@ -453,7 +453,7 @@ class DeliveryPlanTest {
     class Instances {
 
         @Test
-        void takeTurns() {
+        void callsInstancesRoundRobin() {
             core.register("bank-a", "2", "http://localhost:3");
             List<String> called = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
@@ -468,7 +468,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void theOneThatFailedIsPassedOver() {
+        void skipsAFailedInstance() {
             core.register("bank-a", "2", "http://localhost:3");
             core.commit(prepared("1", "bank-a"));
             loadAll();
@@ -483,7 +483,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areStillTriedWhenTheirLeaseHasRunOut() {
+        void stillTriesInstancesWithExpiredLeases() {
             core.now += 60_000;
             core.commit(prepared("1", "bank-a"));
             loadAll();
@@ -492,7 +492,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void thatDoNotExistAreReportedOnceAndWaitedFor() {
+        void reportsMissingInstancesOnceAndWaitsForOne() {
             core.commit(prepared("1", "nobody"));
             loadAll();
             for (int i = 0; i < 1_000; i++) {
@@ -521,7 +521,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areAbortedWhereTheyAreHeld() {
+        void sendsTheAbortToTheHoldingInstance() {
             for (int i = 0; i < 6; i++) {
                 core.abort(held("1", "clinic", "i-2", null));
             }
@@ -534,7 +534,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areAskedForAtTheNewAddressOfTheirInstance() {
+        void usesTheHoldersNewUrl() {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
             core.register("clinic", "i-2", "http://localhost:22");
@@ -543,7 +543,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areCommittedByAnyInstanceOncePrepared() {
+        void anyInstanceCommitsAPreparedBranch() {
             List<String> called = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 core.commit(held("1", "clinic", "i-2", Vote.PREPARED));
@@ -557,7 +557,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areAbortedByAnyInstanceOncePrepared() {
+        void anyInstanceAbortsAPreparedBranch() {
             List<String> called = new ArrayList<>();
             for (int i = 0; i < 3; i++) {
                 core.abort(held("1", "clinic", "i-2", Vote.PREPARED));
@@ -570,7 +570,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areAbortedByAnotherInstanceWhenTheLeaseOfTheirOwnIsOver() {
+        void anotherInstanceAbortsIfTheHoldersLeaseHasExpired() {
             core.now += 14_000;
             core.register("clinic", "i-3", "http://localhost:13");
             core.now += 2_000;
@@ -585,7 +585,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areAbortedByAnotherInstanceWhenTheirOwnIsUnknown() {
+        void anotherInstanceAbortsIfTheHolderIsUnknown() {
             core.abort(held("1", "clinic", "i-9", null));
             loadAll();
 
@@ -593,7 +593,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areAbortedByAnotherInstanceAtOnceWhenTheirOwnIsOutOfReach() {
+        void anotherInstanceAbortsImmediatelyIfTheHolderIsUnreachable() {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
             finish(only(), REFUSED);
@@ -606,7 +606,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void doNotWaitForAnInstanceWhoseCircuitIsOpen() {
+        void doesNotWaitForAHolderWhoseCircuitIsOpen() {
             Target dead = new Target(new ParticipantName("clinic"), null, "i-2");
             while (circuits.of(dead) == Circuit.CLOSED) {
                 circuits.notReached(dead);
@@ -618,7 +618,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void stayWithAnInstanceThatIsThereAndNotReadyButNotForEver() {
+        void retriesAReachableButFailingHolderALimitedNumberOfTimes() {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
             List<String> called = new ArrayList<>();
@@ -634,7 +634,7 @@ class DeliveryPlanTest {
         }
 
         @Test
-        void areNotLookedForAgainByANewLeaderThatKnowsOfEnoughAttempts() {
+        void newLeaderSkipsTheHolderAfterEnoughRecordedAttempts() {
             core.abort(held("1", "clinic", "i-2", null));
             loadAll();
             for (int i = 0; i < DeliveryPlan.MOST_AT_HOLDER; i++) {
@@ -649,7 +649,7 @@ class DeliveryPlanTest {
         }
     }
 
-    /** So much later nothing that is due now waits for a call that is under way. */
+    /** Advances the clock until deliveries that are due now no longer wait for a call in flight. */
     private void losePatience() {
         core.now += TargetQueue.PATIENCE_MILLIS;
     }

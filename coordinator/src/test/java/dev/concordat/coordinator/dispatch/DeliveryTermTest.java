@@ -24,7 +24,7 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What a term does with the news of its log; when and where is called, the plan knows ({@link DeliveryPlanTest}). */
+/** Tests how a leadership term handles log events. {@link DeliveryPlanTest} covers when and where calls are made. */
 class DeliveryTermTest {
 
     private final FakeCore core = new FakeCore();
@@ -36,7 +36,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void aTermBeginsWithWhatEarlierOnesLeft() {
+    void newTermInheritsOutstandingDeliveries() {
         core.commit(prepared("1", "bank-a"));
         core.abort(prepared("1", "bank-a"));
 
@@ -50,7 +50,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatIsAppliedInTheTermIsDelivered() {
+    void deliversDecisionsAppliedDuringTheTerm() {
         DeliveryTerm term = term();
         TransactionId id = core.commit(prepared("1", "bank-a"));
 
@@ -62,7 +62,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatIsCompletedOrForgottenIsNotDeliveredAnyMore() {
+    void stopsDeliveringCompletedOrForgottenTransactions() {
         TransactionId first = core.commit(prepared("1", "bank-a"));
         TransactionId second = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
@@ -76,7 +76,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatWaitsIsDueWhenAnInstanceComesUp() {
+    void waitingDeliveriesBecomeDueWhenAnInstanceComesUp() {
         core.commit(prepared("1", "bank-b"));
         DeliveryTerm term = term();
         assertThat(calls(term)).isEmpty();
@@ -89,7 +89,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatAnOperatorWantsIsDueAtOnce() {
+    void operatorRetryIsDueImmediately() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
         Call call = calls(term).getFirst();
@@ -107,7 +107,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatIsDoneIsReportedAndForgottenWhenTheReportIsApplied() {
+    void reportsADoneBranchAndDropsItOnceTheReportIsApplied() {
         core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
         DeliveryPlan.Report report = report(term);
@@ -119,7 +119,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatIsDoneIsToldAgainWhenNobodyKnowsWhetherItsReportWasApplied() {
+    void redeliversADoneBranchIfItsReportHasAnUnknownOutcome() {
         core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
 
@@ -129,7 +129,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatIsDoneIsToldAgainWhenItsReportIsRejected() {
+    void redeliversADoneBranchIfItsReportIsRejected() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
 
@@ -139,7 +139,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whatIsNotAppliedWhenEventsGetLostIsTakenFromTheState() {
+    void reloadsDeliveriesFromTheStateAfterLostEvents() {
         DeliveryTerm term = term();
         core.commit(prepared("1", "bank-a"));
 
@@ -149,7 +149,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void aReportThatIsUnderWayWhenEventsGetLostIsMadeAgainInTime() {
+    void laterRepeatsAReportThatWasInFlightWhenEventsWereLost() {
         core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
         assertThat(awaited(report(term))).isNotNull();
@@ -159,9 +159,12 @@ class DeliveryTermTest {
         assertIsToldAgain(term);
     }
 
-    /** In a drain of 200,000 branches a quarter was told twice, as the log refuses what it cannot take down in time. */
+    /**
+     * The log rejects reports that it cannot record in time. Without this limit, a quarter of a backlog of 200,000
+     * branches is delivered twice.
+     */
     @Test
-    void nobodyIsToldFasterThanTheLogCanTakeItDown() {
+    void deliversNoFasterThanTheLogRecordsResults() {
         DeliveryTerm term = term();
         backlog("bank-a", 2 * DeliveryTerm.MOST_UNRECORDED);
         term.applied(allDelivered(), core.now);
@@ -185,7 +188,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void whyManyWaitIsToldLittleByLittle() {
+    void reportsDelayReasonsInLimitedBatches() {
         int count = 2 * DeliveryPlan.MOST_EXPLAINED + 1;
         DeliveryTerm term = term();
         backlog("bank-of-nobody", count);
@@ -199,9 +202,9 @@ class DeliveryTermTest {
         assertThat(reports).containsExactly(DeliveryPlan.MOST_EXPLAINED, DeliveryPlan.MOST_EXPLAINED, 1);
     }
 
-    /** A new leader read a million before it delivered anything, which took up to 23 s. */
+    /** Reading a backlog of a million before delivering anything would stall a new leader for up to 23 s. */
     @Test
-    void otherParticipantsDoNotWaitUntilTheBacklogOfOneIsRead() {
+    void loadingOneParticipantsBacklogDoesNotDelayOthers() {
         backlog("bank-of-nobody", 10 * Inheritance.PART);
         TransactionId underWay = core.commit(prepared("1", "bank-a"));
         DeliveryTerm term = term();
@@ -218,7 +221,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void eachBranchOfABacklogIsToldOnceThoughItIsReadAnewHalfWay() {
+    void deliversEachBranchOnceEvenIfTheBacklogIsReloadedHalfway() {
         List<TransactionId> backlog = backlog("bank-a", 5 * Inheritance.PART + 1);
         DeliveryTerm term = term();
         core.apply(new Command.Acknowledge(backlog.removeFirst(), new BranchId("1")));
@@ -241,7 +244,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void anOldIdentifierWhoseEffectGetsLostIsFoundBehindABacklog() {
+    void findsAnOldTransactionWithALostEffectBehindABacklog() {
         TransactionId old = core.id();
         backlog("bank-of-nobody", 2 * Inheritance.PART);
         DeliveryTerm term = term();
@@ -258,7 +261,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void ofABacklogOnlyTheNewestSayWhyTheyWait() {
+    void reportsDelayReasonsOnlyForTheNewestPartOfABacklog() {
         backlog("bank-a", 10 * Inheritance.PART);
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
             circuits.notReached(new Target(new ParticipantName("bank-a"), null));
@@ -275,7 +278,7 @@ class DeliveryTermTest {
     }
 
     @Test
-    void aTermThatIsOverGivesBackWhatItsCallsHold() {
+    void abandonedTermReleasesItsCircuitPermits() {
         core.commit(prepared("1", "bank-a"));
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
             circuits.notReached(new Target(new ParticipantName("bank-a"), null));
@@ -308,7 +311,7 @@ class DeliveryTermTest {
         return term.next(core.now, core.applied()).calls();
     }
 
-    /** Of the one call that the term makes, which finds everything done. */
+    /** Returns the report of the term's only call, in which every branch is done. */
     private DeliveryPlan.Report report(DeliveryTerm term) {
         Call call = calls(term).getFirst();
         return term.ended(call, allDone(call), core.now).getFirst();
@@ -337,7 +340,7 @@ class DeliveryTermTest {
                 .toList();
     }
 
-    /** Acknowledges the branch behind the back of the term. */
+    /** Acknowledges the branch without notifying the term. */
     private List<Effect> completed(TransactionId id) {
         CoordinatorState before = core.applied();
         return Protocol.apply(before, new Command.Acknowledge(id, new BranchId("1")), new LogTime(core.now))

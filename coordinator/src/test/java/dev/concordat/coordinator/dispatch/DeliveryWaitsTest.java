@@ -17,13 +17,16 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** How long what failed is waited with, and what ends a wait early; the rest of a plan has {@link DeliveryPlanTest}. */
+/**
+ * Tests the back-off after failed deliveries and the events that end it early. {@link DeliveryPlanTest} covers the rest
+ * of the plan.
+ */
 class DeliveryWaitsTest {
 
     private static final CallResult REFUSED = new CallResult.NotReached("connection refused");
     private static final ParticipantName BANK = new ParticipantName("bank-a");
 
-    /** Chance takes nothing away: each wait is the longest that it can be. */
+    /** Disables jitter, so that every wait has its maximum length. */
     private static final class NoChance extends Random {
         private static final long serialVersionUID = 1L;
 
@@ -56,7 +59,7 @@ class DeliveryWaitsTest {
         return calls.getFirst();
     }
 
-    /** Milliseconds until the plan wants to be asked again; then it is that late. */
+    /** Advances the clock to the plan's next wake-up and returns the elapsed milliseconds. */
     private long waited() {
         long wait = plan.wakeAt() - core.now;
         core.now = plan.wakeAt();
@@ -98,7 +101,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void theLogIsToldWhenTheNextAttemptIs() {
+    void failureReportCarriesTheTimeOfTheNextAttempt() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call call = only();
@@ -115,7 +118,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void aReportThatGotLostIsMadeAgainAfterAWaitThatDoubles() {
+    void repeatsALostReportWithExponentialBackOff() {
         core.commit(prepared("1", "bank-a"));
         load();
         List<Long> waits = new ArrayList<>();
@@ -131,7 +134,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void losingTrackTouchesOnlyReportsUnderWay() {
+    void lostEventsAffectOnlyReportsInFlight() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call call = only();
@@ -144,7 +147,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void withoutAnInstanceItIsLookedForLessAndLessOften() {
+    void checksForAMissingInstanceAtGrowingIntervals() {
         core.commit(prepared("1", "nobody"));
         load();
         List<Long> waits = new ArrayList<>();
@@ -157,7 +160,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whatAnOperatorWantsIsCalledThoughTheCircuitIsOpen() {
+    void operatorRetryBypassesAnOpenCircuit() {
         core.commit(prepared("1", "bank-a"));
         load();
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
@@ -171,7 +174,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whatAnOperatorWantsWaitsAsAfterAFirstFailureAgain() {
+    void operatorRetryResetsTheBackOff() {
         core.commit(prepared("1", "bank-a"));
         load();
         for (int i = 0; i < 4; i++) {
@@ -188,7 +191,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whoIsBackInReachIsToldAtOnceWhatFailedForWantOfAWay() {
+    void retriesConnectionFailuresAsSoonAsTheTargetIsReachable() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call lost = only();
@@ -205,7 +208,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whoAnswersRetryIsNotAskedAgainAtOnceAsItWasInReach() {
+    void retryResultKeepsItsBackOffWhenTheTargetBecomesReachable() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call notReady = only();
@@ -227,7 +230,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whatHasFailedByBeingOutOfReachOnceIsNotForEverTakenForThat() {
+    void earlierConnectionFailureDoesNotShortenALaterBackOff() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call first = only();
@@ -246,7 +249,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void anAddressThatWorkedIsNotPassedOverAnyMore() {
+    void stopsSkippingAUrlOnceItResponds() {
         core.register("bank-a", "2", "http://localhost:2");
         core.commit(prepared("1", "bank-a"));
         load();
@@ -265,7 +268,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void anInstanceThatComesUpIsNotPassedOverForWhatItsAddressDidBefore() {
+    void instanceComingUpClearsEarlierFailuresOfUrls() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call lost = only();
@@ -283,7 +286,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whatHasBecomeObsoleteDoesNotKeepTheCircuitHalfOpen() {
+    void obsoleteDeliveryDoesNotKeepTheCircuitHalfOpen() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         load();
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
@@ -297,7 +300,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void eachOfSeveralTargetsThatAreDueAtOnceIsCalled() {
+    void callsAllTargetsThatAreDueAtTheSameTime() {
         core.register("bank-b", "1", "http://localhost:2");
         core.register("bank-c", "1", "http://localhost:3");
         core.commit(prepared("1", "bank-a"), prepared("2", "bank-b"), prepared("3", "bank-c"));
@@ -327,7 +330,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whatIsDoneLeavesNothingToWakeFor() {
+    void completedDeliveryLeavesNoWakeUp() {
         core.commit(prepared("1", "bank-a"));
         load();
         Call call = only();
@@ -342,7 +345,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void aCallWhoseBranchesAreForgottenMeanwhileEndsQuietly() {
+    void callForForgottenBranchesProducesNoReport() {
         TransactionId id = core.commit(prepared("1", "bank-a"));
         load();
         Call call = only();
@@ -353,7 +356,7 @@ class DeliveryWaitsTest {
     }
 
     @Test
-    void whoWasOutOfReachAsTheHolderIsNotTheNextToBeAskedWhateverChanceSays() {
+    void unreachableHolderIsNeverTheNextInstanceCalled() {
         for (long seed = 0; seed < 10; seed++) {
             FakeCore clinic = new FakeCore();
             clinic.register("clinic", "i-1", "http://localhost:11");

@@ -22,7 +22,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Delivery and voting as they are put together. */
+/** Tests the wiring of delivery and voting. */
 @Timeout(60)
 class DispatchConfigurationTest {
 
@@ -61,7 +61,7 @@ class DispatchConfigurationTest {
     }
 
     @Test
-    void aRoundAsksTheInstancesOfTheState() {
+    void votingRoundCallsTheRegisteredInstances() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.word("prepared"));
         VotingRound round = configuration.votingRound(core, gateway, circuits, DispatchSettings.DEFAULT, clock);
         TransactionId id = core.id();

@@ -107,7 +107,7 @@ class DispatcherTest {
     }
 
     @Test
-    void aNewLeaderSendsWhatIsOutstandingInTheState() {
+    void newLeaderSendsOutstandingDeliveriesFromTheState() {
         core.commit(prepared("1", "bank-a"), prepared("2", "bank-b"));
         core.abort(prepared("1", "bank-a"));
 
@@ -130,7 +130,7 @@ class DispatcherTest {
     }
 
     @Test
-    void aTermThatEndsBreaksItsCallsOffAndDropsTheirResults() {
+    void endOfTermCancelsCallsAndDropsTheirResults() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
         dispatcher.leading(core.applied());
         core.commit(prepared("1", "bank-a"));
@@ -146,7 +146,7 @@ class DispatcherTest {
     }
 
     @Test
-    void deliveryGoesOnAfterAnErrorInItsOwnThread() {
+    void deliveryContinuesAfterAnErrorInTheDispatcherThread() {
         core.broken = new StackOverflowError("a test's");
         dispatcher.leading(core.applied());
         core.commit(prepared("1", "bank-a"));
@@ -156,7 +156,7 @@ class DispatcherTest {
     }
 
     @Test
-    void aPlanThatIsBrokenIsThrownAway() {
+    void replacesABrokenPlan() {
         brokenPlan = 1;
         core.commit(prepared("1", "bank-a"));
 
@@ -167,7 +167,7 @@ class DispatcherTest {
     }
 
     @Test
-    void anErrorInACallIsAnAttemptThatFailed() {
+    void errorInACallCountsAsAFailedAttempt() {
         AtomicInteger calls = new AtomicInteger();
         gateway.scripts.put("http://localhost:1", branches -> {
             if (calls.incrementAndGet() == 1) {
@@ -186,7 +186,7 @@ class DispatcherTest {
     }
 
     @Test
-    void aRetryThatWorksEndsTheTransaction() {
+    void successfulRetryCompletesTheTransaction() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.word("retry"));
         dispatcher.leading(core.applied());
         core.commit(prepared("1", "bank-a"));
@@ -199,7 +199,7 @@ class DispatcherTest {
     }
 
     @Test
-    void whatIsClosedBreaksItsCallsOffAndSendsNothingMore() {
+    void closeCancelsCallsAndStopsSending() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
         dispatcher.leading(core.applied());
         core.commit(prepared("1", "bank-a"));
@@ -209,14 +209,14 @@ class DispatcherTest {
 
         await().atMost(SOON).until(() -> gateway.interrupted.size() == 1);
         dispatcher.leading(core.applied());
-        // Longer than a loop that went on would wait at most.
+        // Longer than the maximum wait of a loop that is still running.
         await().during(Duration.ofMillis(1_500)).atMost(SOON).until(() -> gateway.sent.size() == 1);
         assertThat(core.submitted(Command.ReportFailure.class)).isEmpty();
         assertThat(plans).hasValue(1);
     }
 
     @Test
-    void whatAFullQueueMissedIsLookedUpInTheState() {
+    void reloadsFromTheStateAfterAQueueOverflow() {
         CountDownLatch reports = new CountDownLatch(1);
         CountDownLatch full = new CountDownLatch(1);
         Proposer slow = command -> {
@@ -250,9 +250,9 @@ class DispatcherTest {
         }
     }
 
-    /** An entry of its own for each answer would be most of the log's work. */
+    /** A separate entry for each result would make up most of the log's load. */
     @Test
-    void whatNobodyWaitsForGoesToTheLogWithOthers() {
+    void batchesAcknowledgementsThatNoCallerAwaits() {
         Queue<String> ways = new ConcurrentLinkedQueue<>();
         Proposer proposer = new Proposer() {
             @Override
@@ -281,7 +281,7 @@ class DispatcherTest {
         assertThat(ways).containsExactly("with others", "at once");
     }
 
-    /** As its caller is told who waits until it is carried out. */
+    /** Commits and returns the reply that a caller awaiting completion receives. */
     private Reply watched(TransactionId id, BranchSpec... branches) {
         return watch.watch(id, () -> new PendingCall<>() {
                     @Override
@@ -298,7 +298,7 @@ class DispatcherTest {
     }
 
     @Test
-    void whoWaitsUntilACommitIsCarriedOutWaitsForNoEntry() {
+    void callerAwaitingCompletionDoesNotWaitForALogEntry() {
         core.available = false;
         dispatcher.leading(core.applied());
         TransactionId id = core.id();
@@ -311,9 +311,9 @@ class DispatcherTest {
         assertThat(watch.isWatched(id)).isFalse();
     }
 
-    /** One that has done so does not speak for the others, nor does one that cannot prove it. */
+    /** Completion needs every participant: neither one participant's success nor a hazard is enough. */
     @Test
-    void whatOneParticipantHasNotCarriedOutIsNotToldAsDone() {
+    void commitIsNotReportedCompleteWhileABranchIsUnfinished() {
         gateway.scripts.put("http://localhost:2", ScriptedGateway.word("hazard"));
         dispatcher.leading(core.applied());
 
@@ -324,7 +324,7 @@ class DispatcherTest {
     }
 
     @Test
-    void whoHasNoInstanceIsReportedWithoutACall() {
+    void reportsAParticipantWithoutInstancesWithoutCallingIt() {
         dispatcher.leading(core.applied());
 
         core.commit(prepared("1", "bank-x"));
@@ -336,7 +336,7 @@ class DispatcherTest {
     }
 
     @Test
-    void whatTheLogDidNotTakeIsToldAgain() {
+    void redeliversIfTheLogDidNotAcceptTheResult() {
         core.available = false;
         dispatcher.leading(core.applied());
         core.commit(prepared("1", "bank-a"));
@@ -348,9 +348,9 @@ class DispatcherTest {
         await().atMost(SOON).until(() -> core.applied().outstanding().isEmpty());
     }
 
-    /** Or nobody would ever look again whether the participant is back. */
+    /** Otherwise the participant would never be probed again. */
     @Test
-    void aProbeThatATermLeavesBehindIsMadeByTheNextOne() {
+    void nextTermRepeatsAnUnfinishedProbe() {
         Target bank = new Target(new ParticipantName("bank-a"), null);
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
             circuits.notReached(bank);

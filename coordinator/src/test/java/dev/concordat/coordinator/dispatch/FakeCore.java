@@ -22,7 +22,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The real core behind a log that is a list: what is submitted is applied at once, unless it is made unavailable. */
+/**
+ * The production state machine behind a list-backed log. Commands are applied immediately, unless the log is set to be
+ * unavailable.
+ */
 final class FakeCore implements Proposer, StateView {
 
     static final long START = 1_800_000_000_000L;
@@ -30,7 +33,7 @@ final class FakeCore implements Proposer, StateView {
     long now = START;
     volatile boolean available = true;
 
-    /** Thrown once by whatever is submitted. */
+    /** Thrown once, by the next submission. */
     volatile @Nullable Error broken;
 
     private final List<Command> submitted = new ArrayList<>();

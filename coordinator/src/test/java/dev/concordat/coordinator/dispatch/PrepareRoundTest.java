@@ -58,7 +58,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void anErrorInACallEndsTheRoundAtOnceInsteadOfLettingItWait() {
+    void errorInACallEndsTheRoundImmediately() {
         gateway.scripts.put("http://localhost:1", branches -> {
             throw new NoClassDefFoundError("a test's");
         });
@@ -67,9 +67,9 @@ class PrepareRoundTest {
                 .hasRootCauseInstanceOf(NoClassDefFoundError.class);
     }
 
-    /** The one call that is to find out whether the participant is back has said nothing of that. */
+    /** A probe that throws an error reveals nothing about whether the participant is reachable again. */
     @Test
-    void anErrorInTheCallThatLooksForAParticipantLeavesThatToTheNextRound() {
+    void errorInAProbeLetsTheNextRoundProbe() {
         Target bank = new Target(new ParticipantName("bank-a"), null);
         for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
             circuits.notReached(bank);
@@ -86,7 +86,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void aNodeThatIsStoppedFailsTheRoundAndStaysInterrupted() throws Exception {
+    void interruptFailsTheRoundAndKeepsTheInterruptFlag() throws Exception {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
         FutureTask<RoundResult> asking = new FutureTask<>(() -> {
             RoundResult result = ask(Duration.ofMinutes(5), "1:bank-a");
@@ -102,7 +102,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void aRefusalEndsTheRoundAtOnceAndBreaksOffOtherCalls() {
+    void refusalEndsTheRoundImmediatelyAndCancelsOtherCalls() {
         gateway.scripts.put("http://localhost:1", ScriptedGateway.hang());
         gateway.scripts.put("http://localhost:2", branches -> {
             await().atMost(LONG).until(() -> gateway.sent.size() == 2);
@@ -135,7 +135,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void anotherInstanceIsAskedWhereOneIsDown() {
+    void failsOverToAnotherInstance() {
         core.register("bank-a", "2", "http://localhost:3");
         gateway.scripts.put("http://localhost:1", branches -> REFUSED);
         gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
@@ -146,7 +146,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void aHeldBranchIsAskedAtItsInstanceWithEverythingElseThatIsAskedThere() {
+    void holderGetsOneCallForHeldAndOtherBranchesOfItsParticipant() {
         core.register("bank-a", "2", "http://localhost:3");
         gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
 
@@ -161,7 +161,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void branchesHeldByTwoInstancesAreAskedAtBoth() {
+    void callsBothInstancesThatHoldBranches() {
         core.register("bank-a", "2", "http://localhost:3");
         gateway.scripts.put("http://localhost:3", ScriptedGateway.word("prepared"));
 
@@ -172,7 +172,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void anInstanceThatRefusesTheConnectionIsUnreachableWithinASecondAndNoOtherIsAsked() {
+    void holderRefusingConnectionsIsUnreachableWithinASecondWithoutFailover() {
         core.register("bank-a", "2", "http://localhost:3");
         gateway.scripts.put("http://localhost:3", branches -> REFUSED);
         long begin = System.nanoTime();
@@ -203,7 +203,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void anInstanceThatHasRegisteredAnewIsAskedAtItsNewAddress() {
+    void callsAReregisteredInstanceAtItsNewUrl() {
         core.register("bank-a", "2", "http://localhost:3");
         gateway.scripts.put("http://localhost:3", branches -> {
             core.register("bank-a", "2", "http://localhost:4");
@@ -230,7 +230,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void anUnusableVoteIsAskedForAgain() {
+    void requestsAnUnusableVoteAgain() {
         AtomicInteger asked = new AtomicInteger();
         gateway.scripts.put(
                 "http://localhost:1",
@@ -262,7 +262,7 @@ class PrepareRoundTest {
     }
 
     @Test
-    void aRoundWithoutTimeIsATimeout() {
+    void roundWithNoTimeLeftTimesOut() {
         assertThat(failed(ask(Duration.ZERO, "1:bank-a")).reason()).isEqualTo(AbortReason.PREPARE_TIMEOUT);
     }
 

@@ -19,7 +19,7 @@ class ResultIndexTest {
     }
 
     @Test
-    void eachBranchThatWasAskedGetsItsResultAndNobodyElse() {
+    void indexesResultsOfRequestedBranchesOnly() {
         assertThat(ResultIndex.of(
                         List.of(one, two), List.of(result("2", "done"), result("3", "done"), result("1", "retry"))))
                 .containsOnlyKeys(one, two)
@@ -28,7 +28,7 @@ class ResultIndexTest {
     }
 
     @Test
-    void whatIsSaidTwiceCountsOnceAndWhatContradictsItselfNotAtAll() {
+    void mergesDuplicateResultsAndDropsContradictoryOnes() {
         assertThat(ResultIndex.of(
                         List.of(one, two),
                         List.of(

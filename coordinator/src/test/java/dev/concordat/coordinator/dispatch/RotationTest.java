@@ -27,13 +27,13 @@ class RotationTest {
     }
 
     @Test
-    void whoNeverRegisteredHasNoAddress() {
+    void unregisteredParticipantHasNoUrl() {
         assertThat(next()).isNull();
         assertThat(rotation.size(core.applied())).isZero();
     }
 
     @Test
-    void instancesTakeTurns() {
+    void selectsInstancesRoundRobin() {
         two();
         List<String> called = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -45,7 +45,7 @@ class RotationTest {
     }
 
     @Test
-    void anAddressOfItsOwnIsTheOnlyOne() {
+    void targetWithItsOwnUrlUsesOnlyThatUrl() {
         two();
         Rotation own = new Rotation(new Target(new ParticipantName("bank"), "http://localhost:9"), 0);
 
@@ -54,7 +54,7 @@ class RotationTest {
     }
 
     @Test
-    void whoseLeaseLastsComesBeforeThoseWhoseLeaseHasEnded() {
+    void prefersInstancesWithAValidLease() {
         core.register("bank", "1", ONE);
         core.now += 60_000;
         core.register("bank", "2", TWO);
@@ -63,7 +63,7 @@ class RotationTest {
     }
 
     @Test
-    void withoutAnyLeaseAllAreTried() {
+    void triesAllInstancesIfNoLeaseIsValid() {
         two();
         core.now += 60_000;
         core.register("other", "1", "http://localhost:3");
@@ -72,7 +72,7 @@ class RotationTest {
     }
 
     @Test
-    void whoFailedIsPassedOverForAWhile() {
+    void skipsAFailedInstanceForAWhile() {
         two();
         rotation.failed(ONE, core.now);
 
@@ -84,7 +84,7 @@ class RotationTest {
     }
 
     @Test
-    void whoWorkedIsTakenAgainAtOnce() {
+    void selectsAnInstanceAgainImmediatelyAfterASuccess() {
         two();
         rotation.failed(ONE, core.now);
         rotation.worked(ONE);
@@ -93,7 +93,7 @@ class RotationTest {
     }
 
     @Test
-    void startingAfreshForgetsWhoFailed() {
+    void resetClearsRecordedFailures() {
         two();
         rotation.failed(ONE, core.now);
         rotation.startAfresh();
@@ -102,7 +102,7 @@ class RotationTest {
     }
 
     @Test
-    void whereAllFailedTheyAreTriedAllTheSame() {
+    void stillTriesInstancesIfAllHaveFailed() {
         core.register("bank", "1", ONE);
         rotation.failed(ONE, core.now);
 
@@ -110,7 +110,7 @@ class RotationTest {
     }
 
     @Test
-    void failuresAreRememberedOfTheLastAddressesOnly() {
+    void retainsFailuresOfTheMostRecentUrlsOnly() {
         two();
         rotation.failed(ONE, core.now);
         for (int i = 0; i < 63; i++) {
@@ -124,7 +124,7 @@ class RotationTest {
     }
 
     @Test
-    void aFailureThatRepeatsIsTheYoungest() {
+    void repeatedFailureCountsAsTheMostRecent() {
         two();
         rotation.failed(ONE, core.now);
         for (int i = 0; i < 63; i++) {

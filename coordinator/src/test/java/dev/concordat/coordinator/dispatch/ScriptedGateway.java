@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 
-/** Answers every call with one word, by address; an address may hang until it is interrupted. */
+/** A gateway that returns a scripted result for each URL. A URL can also hang until the call is interrupted. */
 final class ScriptedGateway implements Gateway {
 
     final List<Callback> sent = new CopyOnWriteArrayList<>();

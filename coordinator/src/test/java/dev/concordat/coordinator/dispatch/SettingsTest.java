@@ -9,7 +9,7 @@ import dev.concordat.protocol.Limits;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** The bounds of {@link DispatchSettings} and {@link CircuitSettings}, each from both sides. */
+/** Tests the limits of {@link DispatchSettings} and {@link CircuitSettings} from both sides. */
 class SettingsTest {
 
     private static final Duration MILLI = Duration.ofMillis(1);
@@ -36,18 +36,18 @@ class SettingsTest {
     }
 
     @Test
-    void thereIsACallAtATimeAtLeast() {
+    void atLeastOneConcurrentCallIsRequired() {
         refused(() -> dispatch(1, 0, MILLI, MILLI, MILLI), "max-concurrent-calls");
     }
 
     @Test
-    void aBackOffIsPositiveAndNotLongerThanTheLongest() {
+    void firstBackOffMustBePositiveAndAtMostTheMaximum() {
         refused(() -> dispatch(1, 1, Duration.ZERO, MILLI, MILLI), "first-back-off");
         refused(() -> dispatch(1, 1, MILLI.plusNanos(1), MILLI, MILLI), "max-back-off");
     }
 
     @Test
-    void aTargetIsLookedForSomeTime() {
+    void unreachableAfterMustBePositive() {
         refused(() -> dispatch(1, 1, MILLI, MILLI, Duration.ZERO), "unreachable-after");
     }
 
@@ -56,27 +56,27 @@ class SettingsTest {
     }
 
     @Test
-    void aCircuitJudgesByAtLeastOneCallOfItsWindow() {
+    void minimumCallsMustBeBetweenOneAndTheWindowSize() {
         accepted(() -> circuit(1, 1, 1, MILLI, MILLI));
         refused(() -> circuit(1, 0, 1, MILLI, MILLI), "minimum-calls");
         refused(() -> circuit(1, 2, 1, MILLI, MILLI), "window");
     }
 
     @Test
-    void itsShareIsAPercentage() {
+    void failureThresholdMustBeAPercentage() {
         accepted(() -> circuit(1, 1, 100, MILLI, MILLI));
         refused(() -> circuit(1, 1, 0, MILLI, MILLI), "failure-percent");
         refused(() -> circuit(1, 1, 101, MILLI, MILLI), "failure-percent");
     }
 
     @Test
-    void itWaitsAMillisecondAndNotLongerThanTheLongest() {
+    void firstCircuitWaitMustBeBetweenAMillisecondAndTheMaximum() {
         refused(() -> circuit(1, 1, 1, Duration.ofNanos(999_999), MILLI), "first-wait");
         refused(() -> circuit(1, 1, 1, MILLI.plusNanos(1), MILLI), "max-wait");
     }
 
     @Test
-    void circuitsHaveWordsOfTheirOwnInAnswers() {
+    void circuitStatesAndVerbsHaveFixedWireNames() {
         assertThat(Circuit.values()).extracting(Circuit::wireName).containsExactly("closed", "open", "half-open");
         assertThat(Verb.values()).extracting(Verb::path).containsExactly("prepare", "commit", "abort");
     }

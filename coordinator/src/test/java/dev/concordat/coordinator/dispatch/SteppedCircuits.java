@@ -13,7 +13,7 @@ public final class SteppedCircuits {
         this.circuits = new Circuits(settings, clock);
     }
 
-    /** Whether nothing keeps calls from this one instance. */
+    /** Returns whether the circuit of this instance lets calls through. */
     public boolean isClosed(ParticipantName participant, String instance) {
         return circuits.of(new Target(participant, null, instance)) == Circuit.CLOSED;
     }

@@ -14,15 +14,15 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link Dispatcher} does with threads, done by events with the same term and plan. */
+/** An event-driven equivalent of the threaded {@link Dispatcher}, which uses the same term and plan. */
 public final class SteppedDispatcher implements AppliedListener {
 
-    /** The way to participants; answers later, or never. */
+    /** The transport to participants, which responds later or never. */
     public interface Calls {
         void post(String base, List<Delivery> deliveries, Consumer<CallResult> then);
     }
 
-    /** What a mutant breaks here. */
+    /** The faults that a mutant injects here. */
     public interface Breaks {
         boolean forgetsWhatWasOutstanding();
 
@@ -52,7 +52,11 @@ public final class SteppedDispatcher implements AppliedListener {
     private boolean stepping;
     private long wakeAt = Long.MAX_VALUE;
 
-    /** @param losesTrack whether the next event does not fit the queue */
+    /**
+     * Creates a dispatcher.
+     *
+     * @param losesTrack whether the next event overflows the queue
+     */
     public SteppedDispatcher(
             DispatchSettings settings,
             SteppedCircuits circuits,
@@ -72,7 +76,7 @@ public final class SteppedDispatcher implements AppliedListener {
         this.breaks = breaks;
     }
 
-    /** Nothing is to be delivered or reported, and no time is waited for. */
+    /** Returns whether no delivery, report or timer is pending. */
     public boolean isIdle() {
         return term == null || (events.isEmpty() && !missed && term.size() == 0 && term.wakeAt() == Long.MAX_VALUE);
     }

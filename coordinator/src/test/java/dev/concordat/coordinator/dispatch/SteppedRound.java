@@ -12,10 +12,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** What {@link PrepareRound} does with threads, done by events with the same plans and count. */
+/** An event-driven equivalent of the threaded {@link PrepareRound}, which uses the same plans and vote count. */
 public final class SteppedRound implements Round {
 
-    /** The way to participants; answers later, or never. */
+    /** The transport to participants, which responds later or never. */
     public interface Calls {
         void prepare(
                 String base,
@@ -47,7 +47,7 @@ public final class SteppedRound implements Round {
         this.random = random;
     }
 
-    /** One round under way. */
+    /** A round in progress. */
     private static final class Running {
         final VoteCount count;
         final Consumer<RoundResult> then;

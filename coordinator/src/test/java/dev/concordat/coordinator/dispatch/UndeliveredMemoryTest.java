@@ -25,7 +25,9 @@ import javax.management.JMException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What a transaction takes on the leader whose two participants are out of reach: counted, in the state and in the plan. */
+/**
+ * Measures the leader's memory, in the state and in the plan, per transaction whose two participants are unreachable.
+ */
 @Isolated("counts everything that is alive in this JVM")
 class UndeliveredMemoryTest {
 
@@ -34,13 +36,13 @@ class UndeliveredMemoryTest {
             "not called yet, the participant is out of reach: Connection refused (bank-a:8080)";
 
     @Test
-    void oneTakesAtMostAKibibyte() throws JMException {
+    void undeliveredTransactionUsesAtMostOneKibibyte() throws JMException {
         long each = LiveHeap.of(UndeliveredMemoryTest::leading, 1_024L * COUNT) / COUNT;
         new Figures(Path.of("target", "figures.properties")).note("undelivered.bytes", (double) each);
         assertThat(each).isBetween(200L, 1_024L);
     }
 
-    /** The state and the plan of a leader. */
+    /** Returns the state and the plan of a leader. */
     private static List<Object> leading() {
         LogTime now = new LogTime(Samples.id(0).createdAtMillis());
         CoordinatorState state = CoordinatorState.empty();
@@ -65,7 +67,10 @@ class UndeliveredMemoryTest {
         return List.of(state, term);
     }
 
-    /** As on every node: what the log holds is read, so no text is the one that a caller had. */
+    /**
+     * Applies the command after encoding and decoding it, as every node does, so that it shares no strings with the
+     * caller.
+     */
     private static CoordinatorState apply(CoordinatorState state, LogTime now, Command command) {
         LogEntry entry = new LogEntry("n1", 1, 1, 2, now, List.of(command));
         LogEntry read = EntryCodec.decode(ByteBuffer.wrap(EntryCodec.encode(entry)));

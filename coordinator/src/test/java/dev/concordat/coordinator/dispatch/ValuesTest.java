@@ -15,7 +15,7 @@ import java.util.Random;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Small things of the package: names, calls, the back-off and the clock. */
+/** Tests the package's small types: names, calls, the back-off and the clock. */
 class ValuesTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");
@@ -60,7 +60,7 @@ class ValuesTest {
     }
 
     @Test
-    void chanceTakesAwayUpToHalfOfAWait() {
+    void jitterShortensAWaitByUpToHalf() {
         BackOff backOff = new BackOff(Duration.ofMillis(100), Duration.ofMillis(1_000), new Random(7));
 
         assertThat(java.util.stream.LongStream.range(0, 1_000)
@@ -81,7 +81,7 @@ class ValuesTest {
     }
 
     @Test
-    void theSteadyClockGoesOnFromTheWallWhateverTheWallDoesThen() {
+    void steadyClockStartsAtWallTimeAndIgnoresLaterJumps() {
         Instant[] wall = {Instant.ofEpochMilli(FakeCore.START)};
         SteadyClock clock = new SteadyClock(() -> wall[0]);
         wall[0] = Instant.EPOCH;

@@ -30,14 +30,14 @@ class VoteCountTest {
     }
 
     @Test
-    void aVoteThatIsSaidTwiceCountsOnce() {
+    void duplicateVoteCountsOnce() {
         assertThat(count.take(voted(ONE, Vote.PREPARED))).isNull();
 
         assertThat(count.take(voted(ONE, Vote.PREPARED))).isNull();
     }
 
     @Test
-    void aRefusalEndsTheRoundAtOnce() {
+    void refusalEndsTheRoundImmediately() {
         RoundResult result = count.take(new VoteEvent.Voted(ONE, Vote.REFUSED, "no funds"));
 
         assertThat(result).isInstanceOfSatisfying(RoundResult.Failed.class, failed -> {
@@ -48,7 +48,7 @@ class VoteCountTest {
     }
 
     @Test
-    void aRefusalIsOneThoughItIsTheLastVote() {
+    void refusalFailsTheRoundEvenAsTheLastVote() {
         count.take(voted(ONE, Vote.PREPARED));
 
         assertThat(count.take(voted(TWO, Vote.REFUSED)))
@@ -57,7 +57,7 @@ class VoteCountTest {
     }
 
     @Test
-    void aTargetOutOfReachEndsTheRoundWithTheVotesSoFar() {
+    void unreachableTargetEndsTheRoundWithTheVotesSoFar() {
         count.take(voted(ONE, Vote.PREPARED));
 
         RoundResult result = count.take(
@@ -71,7 +71,7 @@ class VoteCountTest {
     }
 
     @Test
-    void whoIsSilentWhenTheTimeIsOverIsCountedAsNothing() {
+    void timeoutRecordsNoVoteForUnresponsiveBranches() {
         count.take(voted(ONE, Vote.PREPARED));
 
         assertThat(count.timeOver()).isInstanceOfSatisfying(RoundResult.Failed.class, failed -> {
@@ -82,7 +82,7 @@ class VoteCountTest {
     }
 
     @Test
-    void aFaultOfOurOwnIsNoVote() {
+    void internalErrorIsThrownInsteadOfCounted() {
         IllegalArgumentException fault = new IllegalArgumentException("a fault");
 
         assertThatIllegalStateException()

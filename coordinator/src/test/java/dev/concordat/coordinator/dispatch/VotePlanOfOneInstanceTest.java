@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** One instance is asked and no other; what holds for any has {@link VotePlanTest}. */
+/** Tests vote requests that must go to one specific instance. {@link VotePlanTest} covers the rules for any target. */
 class VotePlanOfOneInstanceTest {
 
     private static final Target ONE = new Target(new ParticipantName("bank"), null, "1");
@@ -50,7 +50,7 @@ class VotePlanOfOneInstanceTest {
         return (Step.Post) step;
     }
 
-    /** Log time passes by what is written. */
+    /** Log time advances only when an entry is written. */
     private void logTimePasses(Duration time) {
         core.now += time.toMillis();
         core.register("other", "1", "http://localhost:9");
@@ -80,7 +80,7 @@ class VotePlanOfOneInstanceTest {
     }
 
     @Test
-    void itIsOutOfReachHalfASecondAfterTheCallBeganThatDidNotReachIt() {
+    void instanceIsUnreachableHalfASecondAfterTheFailedCallBegan() {
         VotePlan plan = of(ONE);
         Step.Post post = post(plan);
         nanos += VotePlan.HOLDER_GONE_AFTER.toNanos();
@@ -91,7 +91,7 @@ class VotePlanOfOneInstanceTest {
     }
 
     @Test
-    void theLastLookIsWhenItsTimeIsUp() {
+    void lastPauseEndsAtTheUnreachableTimeout() {
         VotePlan plan = of(ONE);
         Step.Post post = post(plan);
         nanos += VotePlan.HOLDER_GONE_AFTER.toNanos() - 3;
@@ -101,7 +101,7 @@ class VotePlanOfOneInstanceTest {
     }
 
     @Test
-    void pausesAreTheUsualOnesUntilThen() {
+    void usesNormalPausesBeforeTheUnreachableTimeout() {
         VotePlan plan = of(ONE);
         Step.Post post = post(plan);
         plan.ended(post, REFUSED, core.applied(), nanos, core.now);
@@ -110,7 +110,7 @@ class VotePlanOfOneInstanceTest {
     }
 
     @Test
-    void whoHasNoLeaseIsLookedForHalfASecond() {
+    void instanceWithoutALeaseIsUnreachableAfterHalfASecond() {
         Target nobody = new Target(new ParticipantName("bank"), null, "9");
         VotePlan plan = of(nobody);
         assertThat(next(plan)).isInstanceOf(Step.Pause.class);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Which step follows what while one target is asked; that rounds do so has {@link PrepareRoundTest}. */
+/** Tests the sequence of steps that requests votes from one target. {@link PrepareRoundTest} covers their execution. */
 class VotePlanTest {
 
     private static final Target BANK = new Target(new ParticipantName("bank"), null);
@@ -80,7 +80,7 @@ class VotePlanTest {
     class Voting {
 
         @Test
-        void allBranchesAreAskedAtOnceForAsLongAsThereIsTime() {
+        void requestsAllVotesInOneCallWithTheRemainingTimeout() {
             nanos += Duration.ofSeconds(4).toNanos();
 
             assertThat(next(of("1", "2")))
@@ -92,7 +92,7 @@ class VotePlanTest {
         }
 
         @Test
-        void oneCallHasABound() {
+        void limitsTheBranchesPerCall() {
             List<String> many =
                     IntStream.range(0, 300).mapToObj(Integer::toString).toList();
 
@@ -100,7 +100,7 @@ class VotePlanTest {
         }
 
         @Test
-        void whatHasVotedIsNewsAndNotAskedAgain() {
+        void reportsAVoteAndDoesNotRequestItAgain() {
             VotePlan plan = of("1", "2");
 
             List<VoteEvent.Voted> voted = end(plan, post(plan), answered("1", "prepared"));
@@ -111,7 +111,7 @@ class VotePlanTest {
         }
 
         @Test
-        void itIsOverWhenAllHaveVoted() {
+        void planEndsWhenAllBranchesHaveVoted() {
             VotePlan plan = of("1", "2");
 
             end(plan, post(plan), answered("1", "prepared", "2", "read-only"));
@@ -120,7 +120,7 @@ class VotePlanTest {
         }
 
         @Test
-        void aWordThatIsNoVoteIsNone() {
+        void unknownResultIsNotAVote() {
             VotePlan plan = of("1");
 
             assertThat(end(plan, post(plan), answered("1", "maybe"))).isEmpty();
@@ -128,7 +128,7 @@ class VotePlanTest {
         }
 
         @Test
-        void itIsOverWhenTheTimeIs() {
+        void planEndsAtTheTimeout() {
             VotePlan plan = of("1");
             nanos = END - 1;
             assertThat(next(plan)).isInstanceOf(Step.Post.class);
@@ -143,7 +143,7 @@ class VotePlanTest {
     class Resting {
 
         @Test
-        void pausesGrowToASecondHoweverCallsEnd() {
+        void pausesGrowToOneSecondForAnyKindOfFailure() {
             VotePlan plan = of("1");
             List<Long> pauses = new ArrayList<>();
             for (CallResult result : List.of(UNUSABLE, SILENCE, answered(), UNUSABLE, UNUSABLE, UNUSABLE, UNUSABLE)) {
@@ -155,7 +155,7 @@ class VotePlanTest {
         }
 
         @Test
-        void aPauseEndsWithTheTime() {
+        void pauseEndsAtTheTimeout() {
             VotePlan plan = of("1");
             Step.Post post = post(plan);
             nanos = END - 7;
@@ -179,7 +179,7 @@ class VotePlanTest {
         }
 
         @Test
-        void anAnswerThatSaysNothingIsNoReasonToTryAnotherAtOnce() {
+        void emptyResponseCausesAPauseInsteadOfImmediateFailover() {
             core.register("bank", "2", "http://localhost:2");
             VotePlan plan = of("1");
             end(plan, post(plan), REFUSED);
@@ -204,7 +204,7 @@ class VotePlanTest {
         }
 
         @Test
-        void itIsWhenNoConnectionWasMadeForThatLong() {
+        void targetIsUnreachableAfterConnectionsFailForTheTimeout() {
             VotePlan plan = of("1");
             failOnce(plan, REFUSED);
             later(DispatchSettings.DEFAULT.unreachableAfter().minusNanos(1));
@@ -217,7 +217,7 @@ class VotePlanTest {
         }
 
         @Test
-        void itIsWhenNobodyWasCalledInBetween() {
+        void unsentCallDoesNotResetTheUnreachableTimer() {
             VotePlan plan = of("1");
             failOnce(plan, REFUSED);
             later(DispatchSettings.DEFAULT.unreachableAfter());
@@ -229,17 +229,17 @@ class VotePlanTest {
         }
 
         @Test
-        void itIsNotWhenSilenceWasInBetween() {
+        void callTimeoutResetsTheUnreachableTimer() {
             assertIsTakenForThere(SILENCE);
         }
 
         @Test
-        void itIsNotWhenAnAnswerWasInBetween() {
+        void responseResetsTheUnreachableTimer() {
             assertIsTakenForThere(answered());
         }
 
         @Test
-        void itIsNotWhenAnErrorWasInBetween() {
+        void errorResponseResetsTheUnreachableTimer() {
             assertIsTakenForThere(UNUSABLE);
         }
 
@@ -252,7 +252,7 @@ class VotePlanTest {
         }
 
         @Test
-        void silenceAloneIsNoReason() {
+        void callTimeoutsAloneDoNotMakeATargetUnreachable() {
             VotePlan plan = of("1");
             failOnce(plan, SILENCE);
             later(DispatchSettings.DEFAULT.unreachableAfter());
@@ -261,7 +261,7 @@ class VotePlanTest {
         }
 
         @Test
-        void whoHasNoInstanceIsToo() {
+        void participantWithoutInstancesBecomesUnreachable() {
             Target nobody = new Target(new ParticipantName("nobody"), null);
             VotePlan plan = new VotePlan(
                     id,
@@ -289,14 +289,14 @@ class VotePlanTest {
             assertThat(circuits.of(BANK)).isEqualTo(Circuit.OPEN);
         }
 
-        /** So that one call, and no other, finds out whether the target is back. */
+        /** Half-opens the circuit, so that exactly one call probes the target. */
         private void halfOpen() {
             open();
             core.now += CircuitSettings.DEFAULT.firstWait().toMillis() + 1;
         }
 
         @Test
-        void keepsCallsFromBeingMadeWhileItIsOpen() {
+        void openCircuitBlocksCalls() {
             open();
             VotePlan plan = of("1");
             assertThat(pause(plan)).isPositive();
@@ -307,7 +307,7 @@ class VotePlanTest {
         }
 
         @Test
-        void opensByCallsThatReachNobody() {
+        void connectionFailuresOpenTheCircuit() {
             VotePlan plan = of("1");
             for (int i = 0; i < CircuitSettings.DEFAULT.minimumCalls(); i++) {
                 end(plan, post(plan), REFUSED);
@@ -318,7 +318,7 @@ class VotePlanTest {
         }
 
         @Test
-        void doesNotOpenByAnythingElse() {
+        void otherFailuresDoNotOpenTheCircuit() {
             VotePlan plan = of("1");
             for (CallResult result : List.of(SILENCE, UNUSABLE, SILENCE, UNUSABLE, SILENCE, SILENCE, SILENCE)) {
                 end(plan, post(plan), result);
@@ -329,7 +329,7 @@ class VotePlanTest {
         }
 
         @Test
-        void closesByAnAnswer() {
+        void responseClosesTheCircuit() {
             halfOpen();
             VotePlan plan = of("1");
 
@@ -339,7 +339,7 @@ class VotePlanTest {
         }
 
         @Test
-        void isLeftAsItWasByACallThatSaysNothingOfTheTarget() {
+        void inconclusiveCallLeavesTheCircuitUnchanged() {
             halfOpen();
             for (CallResult nothing : List.of(SILENCE, UNUSABLE, NOT_CALLED)) {
                 VotePlan plan = of("1");
@@ -358,7 +358,7 @@ class VotePlanTest {
     }
 
     @Test
-    void anAddressThatFailedIsPassedOverUntilItWorksAgain() {
+    void skipsAFailedUrlUntilItWorksAgain() {
         core.register("bank", "2", "http://localhost:2");
         VotePlan plan = of("1");
         Step.Post failed = post(plan);

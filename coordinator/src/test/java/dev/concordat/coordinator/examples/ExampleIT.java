@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Two participants in Python and a client in curl, against the executable jar. */
+/** Runs two Python participants and a curl client against the executable jar. */
 class ExampleIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -77,12 +77,13 @@ class ExampleIT {
     }
 
     @Test
-    void anOrderTakesFromBothOrFromNone() throws Exception {
+    void orderChangesBothParticipantsOrNeither() throws Exception {
         assertThat(order(3, 4)).contains("\"status\":\"committed\"");
         assertThat(get(north + "/")).contains("\"items\": 7");
         assertThat(get(south + "/")).contains("\"items\": 6");
 
-        // North would agree, south has not enough. Those who agreed are told in the background.
+        // North would vote yes, but south has too little. Participants that voted yes receive the abort in the
+        // background.
         assertThat(order(1, 7)).contains("transaction-aborted").contains("vote-refused");
         await().atMost(PATIENCE).until(() -> get(north + "/").contains("\"inDoubt\": 0"));
         assertThat(get(north + "/")).contains("\"items\": 7");
@@ -94,7 +95,7 @@ class ExampleIT {
     }
 
     @Test
-    void callsThatAskForItGoOnInOneBranchThatIsPreparedOnRequest() throws Exception {
+    void conversationCallsShareOneBranchThatIsPreparedOnRequest() throws Exception {
         String transaction =
                 TransactionId.of(System.currentTimeMillis(), new byte[10]).value();
         String instance = String.valueOf(URI.create(north).getPort());
@@ -118,7 +119,7 @@ class ExampleIT {
     }
 
     @Test
-    void aCallThatIsDeliveredTwiceIsNotDoneTwice() throws Exception {
+    void duplicateCallIsExecutedOnce() throws Exception {
         String transaction =
                 TransactionId.of(System.currentTimeMillis(), new byte[10]).value();
         reserve(transaction, "1", 2);

@@ -1,4 +1,4 @@
-/** Runs what docs/examples shows, as a reader would. */
+/** Tests that run the examples in docs/examples as a reader would. */
 @NullMarked
 package dev.concordat.coordinator.examples;
 

@@ -3,12 +3,15 @@ package dev.concordat.coordinator.fuzz;
 import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
-/** Damages bytes the way disks, networks and attackers do: bits, lengths, pieces lost, doubled and put elsewhere. */
+/**
+ * Corrupts bytes as disks, networks and attackers do: it changes bits and lengths, and drops, duplicates or moves
+ * ranges.
+ */
 public final class ByteMutator {
 
     private static final int MAX_PIECE = 64;
 
-    /** Lengths and numbers, as varints, that a reader must not believe: 2^31-1, 2^32-1, -1, and one that never ends. */
+    /** Varint lengths and numbers that a decoder must not trust: 2^31-1, 2^32-1, -1, and an unterminated one. */
     private static final byte[][] VARINTS = {
         {-1, -1, -1, -1, 7},
         {-1, -1, -1, -1, 15},
@@ -18,7 +21,7 @@ public final class ByteMutator {
 
     private ByteMutator() {}
 
-    /** A copy with one to four damages. */
+    /** Returns a copy with one to four corruptions. */
     public static byte[] mutate(byte[] bytes, RandomGenerator random) {
         byte[] mutated = bytes;
         for (int i = random.nextInt(1, 5); i > 0; i--) {

@@ -7,8 +7,8 @@ import java.util.concurrent.Callable;
 import java.util.random.RandomGenerator;
 
 /**
- * Runs a check over many inputs on the caller's thread. Each input is drawn from a seed of its own, so that one number
- * replays the one that failed: {@code -Dfuzz.seed=} and {@code -Dfuzz.inputs=1}.
+ * Runs a check over many inputs on the caller's thread. Each input is generated from its own seed, so a failed input
+ * can be replayed with {@code -Dfuzz.seed=} and {@code -Dfuzz.inputs=1}.
  */
 public final class Fuzz {
 
@@ -16,13 +16,13 @@ public final class Fuzz {
 
     private Fuzz() {}
 
-    /** Draws an input and checks it. */
+    /** Generates an input and checks it. */
     @FunctionalInterface
     public interface Check {
         void accept(RandomGenerator random) throws Exception;
     }
 
-    /** The check over {@code usual} inputs, or as many as {@code fuzz.inputs} says; returns how many. */
+    /** Runs the check on {@code usual} inputs, or on {@code fuzz.inputs} if set, and returns the number of inputs. */
     public static int run(int usual, Check check) {
         int inputs = Integer.getInteger("fuzz.inputs", usual);
         long first = Long.getLong("fuzz.seed", 1);
@@ -38,7 +38,7 @@ public final class Fuzz {
         return inputs;
     }
 
-    /** What the task returns or throws, provided that this thread allocates no more than so many bytes for it. */
+    /** Runs the task and asserts that this thread allocates at most the given number of bytes for it. */
     public static <T> T within(long bytes, Callable<T> task) throws Exception {
         long before = THREADS.getCurrentThreadAllocatedBytes();
         try {
@@ -58,7 +58,7 @@ public final class Fuzz {
         }
     }
 
-    /** One of the values. */
+    /** Returns one of the values at random. */
     @SafeVarargs
     public static <T> T pick(RandomGenerator random, T... values) {
         return values[random.nextInt(values.length)];

@@ -2,7 +2,7 @@ package dev.concordat.coordinator.fuzz;
 
 import java.util.random.RandomGenerator;
 
-/** Texts at which readers stumble, and texts that are right in another place. */
+/** Strings that often break parsers, and strings that are valid only in another field. */
 public final class HostileTexts {
 
     private static final String[] TEXTS = {
@@ -60,7 +60,7 @@ public final class HostileTexts {
 
     private HostileTexts() {}
 
-    /** One of them, or one that is long. */
+    /** Returns one of the strings, or a long one. */
     public static String any(RandomGenerator random) {
         if (random.nextInt(8) == 0) {
             return Fuzz.pick(random, "a", "\u00e9", "9", "\ud834\udd1e").repeat(random.nextInt(1, LONGEST));

@@ -11,7 +11,10 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Changes a JSON document: values of other types and sizes, fields lost, doubled, misspelt and nested too deep. */
+/**
+ * Mutates a JSON document: changes the types and sizes of values, and drops, duplicates, misspells or deeply nests
+ * fields.
+ */
 public final class JsonMutator {
 
     private static final JsonMapper MAPPER = new JsonMapper();
@@ -19,7 +22,7 @@ public final class JsonMutator {
 
     private JsonMutator() {}
 
-    /** The document after up to three changes, not always JSON any more. */
+    /** Returns the document after up to three mutations. The result is not always valid JSON. */
     public static String mutate(String json, RandomGenerator random) {
         JsonNode document = MAPPER.readTree(json);
         for (int i = random.nextInt(4); i > 0; i--) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Changes fields of a message, so that what is well-formed as Protocol Buffers is wrong as what it says. */
+/** Mutates the fields of a Protocol Buffers message, so that it is well-formed but semantically wrong. */
 public final class MessageMutator {
 
     private static final long[] NUMBERS = {
@@ -27,7 +27,7 @@ public final class MessageMutator {
 
     private MessageMutator() {}
 
-    /** A copy with one to three changes, at any depth. */
+    /** Returns a copy with one to three mutations, at any depth. */
     @SuppressWarnings("unchecked")
     public static <M extends Message> M mutate(M message, RandomGenerator random) {
         Message.Builder builder = message.toBuilder();
@@ -55,7 +55,9 @@ public final class MessageMutator {
         }
     }
 
-    /** Mostly one that is set: to choose another member of a oneof throws away all that was there. */
+    /**
+     * Picks a field, usually one that is set, because choosing another member of a oneof discards the existing content.
+     */
     private static @Nullable FieldDescriptor field(Message.Builder builder, RandomGenerator random) {
         List<FieldDescriptor> known = builder.getDescriptorForType().getFields();
         List<FieldDescriptor> set = new ArrayList<>(builder.getAllFields().keySet());
@@ -110,7 +112,11 @@ public final class MessageMutator {
         };
     }
 
-    /** @param present of a list that is empty it is no number */
+    /**
+     * Returns a replacement for a number.
+     *
+     * @param present the current value, which is not a number for an empty list
+     */
     private static long number(Object present, RandomGenerator random) {
         long known = present instanceof Number number ? number.longValue() : 0;
         return switch (random.nextInt(3)) {

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Sends bytes that an HTTP client would refuse to send, each time over a connection of its own, and reads the answer. */
+/** Sends bytes that an HTTP client would refuse to send, each time over a new connection, and reads the response. */
 public final class RawHttp {
 
     private static final int PATIENCE_MILLIS = 60_000;
@@ -24,7 +24,7 @@ public final class RawHttp {
     }
 
     /**
-     * An answer.
+     * An HTTP response.
      *
      * @param status 0 if there was none
      * @param headers names in lower case
@@ -32,14 +32,15 @@ public final class RawHttp {
     public record Answer(int status, Map<String, String> headers, String body) {}
 
     /**
-     * What comes back until the server closes; the request is followed by the end of the stream.
+     * Sends the request, closes the output, and reads until the server closes the connection.
      *
-     * @throws SocketException if the connection breaks before anything has come back
+     * @throws SocketException if the connection breaks before any byte is received
      */
     public Answer exchange(byte[] request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(PATIENCE_MILLIS);
-            // A server may answer and close while more is sent than it was told of, as a body without a length.
+            // A server may respond and close while undeclared bytes are still being sent, such as a body without a
+            // length.
             SocketException broken = null;
             try {
                 socket.getOutputStream().write(request);
@@ -64,7 +65,7 @@ public final class RawHttp {
         ByteArrayInputStream in = new ByteArrayInputStream(bytes);
         String first = line(in);
         if (first == null || !first.startsWith("HTTP/")) {
-            // Closed, or answered as HTTP 0.9 was: without a status.
+            // The connection was closed, or the response has no status line, as in HTTP 0.9.
             return new Answer(0, Map.of(), new String(bytes, StandardCharsets.UTF_8));
         }
         int status = Integer.parseInt(first.split(" ", 3)[1]);
@@ -84,7 +85,7 @@ public final class RawHttp {
         return new Answer(status, headers, new String(body, StandardCharsets.UTF_8));
     }
 
-    /** What belongs to this answer: a request that was cut apart is two, with an answer each. */
+    /** Reads only this response's body: a mutation can split a request into two, each with its own response. */
     private static byte[] content(ByteArrayInputStream in, @Nullable String length) throws IOException {
         return length == null ? in.readAllBytes() : in.readNBytes(Integer.parseInt(length));
     }

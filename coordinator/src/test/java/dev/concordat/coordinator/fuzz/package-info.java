@@ -1,4 +1,4 @@
-/** Seeded fuzzing: inputs that are nearly right, and the generators that draw them. */
+/** Seeded fuzzing: generators of almost valid inputs, and their runner. */
 @NullMarked
 package dev.concordat.coordinator.fuzz;
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Every problem and every link of {@code docs} leads somewhere. */
+/** Checks that every problem type is documented and that every link in {@code docs} resolves. */
 class HandbookTest {
 
     private static final Path DOCS = Path.of("..", "docs");
@@ -52,7 +52,7 @@ class HandbookTest {
     }
 
     @Test
-    void soIsEveryProblemOfAService() throws IOException {
+    void everyProblemOfAServiceIsExplained() throws IOException {
         List<String> slugs = new ArrayList<>();
         for (Path file : filesIn(STARTER, ".java")) {
             PROBLEM_OF_A_SERVICE.matcher(Files.readString(file)).results().forEach(found -> slugs.add(found.group(1)));
@@ -114,7 +114,7 @@ class HandbookTest {
     }
 
     @Test
-    void linksStayOnTheNodeWhereItHasTheirPageAndElseBecomeText() {
+    void linksToPackagedPagesStayOnTheNodeAndOthersBecomeText() {
         String body = handbook.page("contract.md").orElseThrow().body();
 
         assertThat(body)
@@ -124,7 +124,7 @@ class HandbookTest {
     }
 
     @Test
-    void picturesAreLeftOutAsANodeHasNone() {
+    void omitsImagesBecauseTheyAreNotPackaged() {
         Handbook one = new Handbook(name ->
                 new ByteArrayInputStream("# Page\n\n![A picture](images/a.png) text".getBytes(StandardCharsets.UTF_8)));
 
@@ -132,7 +132,7 @@ class HandbookTest {
     }
 
     @Test
-    void nothingElseCanBeRead() {
+    void servesNoOtherResource() {
         assertThat(Stream.of("../pom.xml", "adr", "adr/README.md", "", "nothing.md", "README.MD", "%2e%2e/README.md"))
                 .allSatisfy(name -> assertThat(handbook.page(name)).isEmpty());
     }

@@ -1,4 +1,4 @@
-/** Whether the pages for people are whole. */
+/** Tests that the documentation pages are complete and correctly linked. */
 @NullMarked
 package dev.concordat.coordinator.handbook;
 

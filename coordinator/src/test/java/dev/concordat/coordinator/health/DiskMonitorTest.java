@@ -14,13 +14,13 @@ class DiskMonitorTest {
     private final DiskMonitor floor = new DiskMonitor(Path.of("/data"), 80, () -> free, vitals);
 
     @Test
-    void plentyIsNotLow() throws IOException {
+    void ampleFreeSpaceIsNotLow() throws IOException {
         assertThat(floor.check()).isFalse();
         assertThat(vitals.diskIsLow()).isFalse();
     }
 
     @Test
-    void nearTheFloorASnapshotIsWorthItOnce() throws IOException {
+    void requestsOneSnapshotNearTheThreshold() throws IOException {
         free = 159;
         assertThat(floor.check()).isTrue();
         assertThat(floor.check()).isFalse();
@@ -28,7 +28,7 @@ class DiskMonitorTest {
     }
 
     @Test
-    void belowTheFloorItIsLowUntilAnEighthMoreIsFree() throws IOException {
+    void diskStaysLowUntilFreeSpaceExceedsTheThresholdByAnEighth() throws IOException {
         free = 79;
         floor.check();
         assertThat(vitals.diskIsLow()).isTrue();
@@ -43,7 +43,7 @@ class DiskMonitorTest {
     }
 
     @Test
-    void theExplanationNamesTheDirectoryWhatIsFreeAndTheProperty() throws IOException {
+    void messageNamesTheDirectoryTheFreeSpaceAndTheProperty() throws IOException {
         floor.check();
 
         assertThat(Objects.requireNonNull(vitals.disk()).explanation())

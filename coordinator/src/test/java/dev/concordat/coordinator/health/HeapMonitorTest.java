@@ -12,7 +12,7 @@ class HeapMonitorTest {
     private final Heap heap = new Heap();
     private final HeapMonitor floor = new HeapMonitor(heap, vitals);
 
-    /** Of 400, so that the floor is 100. */
+    /** A fake heap of size 400, so that the threshold is 100. */
     private static final class Heap implements HeapMonitor.Probe {
         private long alive;
         private long garbage;
@@ -50,7 +50,7 @@ class HeapMonitorTest {
     }
 
     @Test
-    void whereThereIsRoomNothingIsCollected() {
+    void triggersNoCollectionWithEnoughFreeMemory() {
         heap.alive = 200;
         heap.garbage = 100;
 
@@ -59,7 +59,7 @@ class HeapMonitorTest {
     }
 
     @Test
-    void garbageIsToldFromWhatIsAlive() {
+    void distinguishesGarbageFromLiveData() {
         heap.alive = 200;
         heap.garbage = 101;
 
@@ -68,7 +68,7 @@ class HeapMonitorTest {
     }
 
     @Test
-    void whatIsAliveIsRefusedMoreUntilAnEighthMoreIsFree() {
+    void heapStaysLowUntilFreeMemoryExceedsTheThresholdByAnEighth() {
         heap.alive = 301;
         assertThat(isLowAfter(Duration.ofSeconds(1))).isTrue();
 
@@ -80,7 +80,7 @@ class HeapMonitorTest {
     }
 
     @Test
-    void betweenCollectionsHalfOfTheFloorMayBeGarbage() {
+    void toleratesGarbageOfHalfTheThresholdBetweenCollections() {
         heap.alive = 280;
         heap.garbage = 30;
         assertThat(isLowAfter(Duration.ofSeconds(1))).isFalse();
@@ -111,7 +111,7 @@ class HeapMonitorTest {
     }
 
     @Test
-    void theHeapOfThisProcessCanBeLookedAt() {
+    void probesTheHeapOfThisProcess() {
         OldGeneration real = new OldGeneration();
 
         assertThat(real.maxBytes())

@@ -10,14 +10,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What an operator did reaches the history, also when the node dies before the history's next round. */
+/** Tests that operator actions reach the history even if the node dies before the next history write. */
 class ActionFileTest {
 
     @TempDir
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
 
-    /** As after a start: nothing is known but what is in the directory. */
+    /** Simulates a restart: the backlog contains only the contents of the directory. */
     private Backlog start() {
         return new Backlog(new ActionFile(directory.resolve("node.actions"), new JsonMapper()));
     }
@@ -28,7 +28,7 @@ class ActionFileTest {
     }
 
     @Test
-    void whatASnapshotCutsFromTheLogIsKeptBefore() {
+    void savesActionsBeforeASnapshotTruncatesTheLog() {
         Ledger log = new Ledger(start());
         log.apply(new Command.RecordAction("ann", "backup", "n1", null));
 
@@ -38,7 +38,7 @@ class ActionFileTest {
     }
 
     @Test
-    void whatTheLogTellsAgainIsKnownOnce() {
+    void deduplicatesActionsReplayedFromTheLog() {
         Ledger log = new Ledger(start());
         log.apply(new Command.RecordAction("ann", "backup", "n1", null));
         log.takeSnapshot();
@@ -50,7 +50,7 @@ class ActionFileTest {
     }
 
     @Test
-    void whatIsWrittenDownIsForgottenHere() {
+    void removesActionsOnceTheyAreInTheHistory() {
         Backlog backlog = start();
         new Ledger(backlog).apply(new Command.RecordAction("ann", "backup", "n1", null));
         backlog.keepActions();
@@ -62,7 +62,7 @@ class ActionFileTest {
     }
 
     @Test
-    void aFileThatCannotBeReadIsNoReasonNotToStart() throws Exception {
+    void unreadableFileDoesNotPreventStartup() throws Exception {
         Files.writeString(directory.resolve("node.actions"), "[{");
 
         assertThat(known(start())).isEmpty();

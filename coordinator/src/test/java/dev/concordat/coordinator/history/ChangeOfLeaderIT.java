@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes with a real log, each of which writes the same history while it leads. */
+/** Tests three nodes with a real log, each of which writes to the same history while it is the leader. */
 @Timeout(300)
 class ChangeOfLeaderIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final int MANY = 50;
 
-    /** Nothing has to be told to anybody, so it ends with its decision. */
+    /** These branches need no delivery, so the transaction finishes with its decision. */
     private static final List<BranchSpec> READ =
             List.of(new BranchSpec(new BranchId("1"), new ParticipantName("bank-a"), null, Vote.READ_ONLY));
 
-    /** A node and what it writes with. */
+    /** A node's log and its history writer. */
     private record Node(HistorySite site, RatisLog log) {
 
         boolean leads() {
@@ -57,7 +57,7 @@ class ChangeOfLeaderIT {
     private final Set<String> committed = new HashSet<>();
 
     @Test
-    void nothingIsLostAndNothingThereTwice() {
+    void leaderChangesCauseNoLostOrDuplicateRows() {
         Database database = PostgresServer.shared().createDatabase();
         List<RaftOptions.Member> members = IntStream.rangeClosed(1, 3)
                 .mapToObj(i -> new RaftOptions.Member("n" + i, "127.0.0.1", Ports.free()))
@@ -97,7 +97,7 @@ class ChangeOfLeaderIT {
                 .orElseThrow();
     }
 
-    /** Until so many more are certain; what is refused or unknown is sent again. */
+    /** Commits until a number of further transactions are confirmed, retrying rejections and unknown outcomes. */
     private void commit(Node node) {
         for (int i = 0; i < MANY; i++) {
             byte[] bits = new byte[TransactionId.RANDOM_BYTES];

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever ends is written down once, whoever leads, fails or comes late. */
+/** Tests that every finished transaction is written once, despite leader changes, failures and late writers. */
 class FeederTest {
 
     private static final Duration KEEP = Duration.ofDays(30);
@@ -37,13 +37,13 @@ class FeederTest {
 
     private static void drain(Feeder feeder) {
         while (feeder.step()) {
-            // Until nothing presses.
+            // Until no urgent work is left.
         }
         feeder.step();
     }
 
     @Test
-    void whatEndsWhileANodeLeadsIsWrittenInFewStatements() {
+    void leaderWritesFinishedTransactionsInBatches() {
         log.pass(SECOND);
         log.lead();
         drain(feeder);
@@ -68,7 +68,7 @@ class FeederTest {
     }
 
     @Test
-    void aNewLeaderWritesWhatItsPredecessorDidNot() {
+    void newLeaderWritesTransactionsItsPredecessorMissed() {
         Backlog second = new Backlog(50);
         Ledger both = new Ledger(backlog, second);
         both.commit("bank-a");
@@ -80,7 +80,7 @@ class FeederTest {
     }
 
     @Test
-    void whatFoundNoRoomIsFoundInTheState() {
+    void recoversFromTheStateAfterAQueueOverflow() {
         log.lead();
         drain(feeder);
         for (int i = 0; i < 200; i++) {
@@ -93,7 +93,7 @@ class FeederTest {
     }
 
     @Test
-    void anOldStateIsNotKeptWhereNothingIsGainedByIt() {
+    void releasesAnOldStateThatIsNoLongerUseful() {
         log.commit("bank-a");
         log.lead();
         history.fails = () -> true;
@@ -109,7 +109,7 @@ class FeederTest {
     }
 
     @Test
-    void whatOperatorsDidIsWrittenByWhoeverLeadsNext() {
+    void nextLeaderWritesPendingOperatorActions() {
         Backlog second = new Backlog(50);
         Ledger both = new Ledger(backlog, second);
         both.lead();
@@ -121,14 +121,14 @@ class FeederTest {
         drain(feeder(second));
         assertThat(history.actions.values()).extracting(Action::action).containsExactlyInAnyOrder("retry", "hand-over");
         drain(feeder);
-        // When it ends, its timeline tells of the retry too.
+        // Once the transaction finishes, its timeline includes the retry too.
         both.pass(SECOND).acknowledge(stuck);
         OperatorActions.of(both.finished(stuck)).forEach(told -> history.record(List.of(Action.of(told))));
         assertThat(history.actions).hasSize(2);
     }
 
     @Test
-    void aDecisionOfSomebodyElsesTransactionIsFoundByTheTransaction() {
+    void linksAnOperatorsDecisionToItsTransaction() {
         log.lead();
         String id = log.newId().value();
         log.apply(new Command.RecordAction("ann", "abort", id, "its owner is gone"));
@@ -140,7 +140,7 @@ class FeederTest {
     }
 
     @Test
-    void aSummaryIsAllThatIsWrittenOfOneThatWaitedLongAndTakesNothingBack() {
+    void writesASummaryAfterALongDelayButNeverOverAFullRecord() {
         log.raiseLevel(3);
         TransactionId id = log.commit("bank-a");
         Finished whole = log.finished(id);
@@ -169,7 +169,7 @@ class FeederTest {
     }
 
     @Test
-    void beforeTheHistoryBeganThereIsAGap() {
+    void timeBeforeTheHistoryBeganIsAGap() {
         log.commit("bank-a");
         log.lead();
         drain(feeder);
@@ -177,7 +177,7 @@ class FeederTest {
     }
 
     @Test
-    void whatWasForgottenBeforeItCouldBeWrittenIsAGap() {
+    void transactionsForgottenBeforeBeingWrittenLeaveAGap() {
         log.lead();
         drain(feeder);
         history.gaps.clear();
@@ -191,7 +191,7 @@ class FeederTest {
         assertThat(history.gaps).hasSize(1);
         GapView gap = history.gaps.getFirst();
         assertThat(gap.to()).isEqualTo(Ledger.START.plus(Duration.ofMinutes(140)));
-        // All that is missing lies in it, and whatever came later is there.
+        // The gap covers every missing transaction, and all later ones are present.
         assertThat(history.rows).hasSizeBetween(60, 199);
         assertThat(history.rows.values())
                 .filteredOn(row -> row.view().createdAt().isAfter(gap.to()))
@@ -200,7 +200,7 @@ class FeederTest {
     }
 
     @Test
-    void aClusterThatStoodStillForAWeekendHasNoGap() {
+    void clusterPausedForAWeekendHasNoGap() {
         log.lead();
         log.commit("bank-a");
         drain(feeder);
@@ -229,7 +229,7 @@ class FeederTest {
     }
 
     @Test
-    void anAbortThatNobodyAcknowledgesIsWrittenBeforeItIsForgotten() {
+    void writesAnUnacknowledgedAbortBeforeItIsForgotten() {
         log.lead();
         drain(feeder);
         TransactionId silent = log.abort(Vote.PREPARED, "bank-a");
@@ -246,7 +246,7 @@ class FeederTest {
     }
 
     @Test
-    void aDeposedLeaderThatIsLateTakesNothingBack() {
+    void lateWriteOfADeposedLeaderRevertsNothing() {
         Backlog second = new Backlog(50);
         Ledger both = new Ledger(backlog, second);
         both.lead();
@@ -263,10 +263,13 @@ class FeederTest {
         assertThat(history.writtenUntil()).isEqualTo(position);
     }
 
-    /** Each statement may fail before it took effect or after; leaders change; queues overflow; two feed at once. */
+    /**
+     * Any statement may fail before or after it takes effect, leaders change, queues overflow, and two feeders run
+     * concurrently.
+     */
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
-    void nothingIsLostWhateverFails(long seed) {
+    void losesNoTransactionUnderRandomFailures(long seed) {
         Random random = new Random(seed);
         Backlog other = new Backlog(10);
         Ledger both = new Ledger(backlog, other);

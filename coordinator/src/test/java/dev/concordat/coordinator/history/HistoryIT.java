@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What a real database makes of it: written once, found by everything, gone in time. */
+/** Tests the history in a real database: rows are written once, found by every criterion, and purged on time. */
 @Timeout(300)
 class HistoryIT {
 
@@ -113,7 +113,7 @@ class HistoryIT {
     }
 
     @Test
-    void aTransactionOfYesterdayLeadsToItsTrace() {
+    void yesterdaysTransactionLinksToItsTrace() {
         TransactionId id = log.commit("bank-a");
         log.pass(Duration.ofDays(1));
         awaitRows(1);
@@ -121,7 +121,7 @@ class HistoryIT {
     }
 
     @Test
-    void everyCriterionFindsItsOwn() {
+    void everyCriterionFindsItsMatchingTransactions() {
         TransactionId plain = log.commit("bank-a");
         TransactionId named = log.pass(Duration.ofDays(1)).commitNamed("order", "bank-a", "bank-b");
         TransactionId aborted = log.pass(Duration.ofDays(1)).abort(Vote.REFUSED, "bank-b");
@@ -150,7 +150,7 @@ class HistoryIT {
     }
 
     @Test
-    void pagesStayWholeWhileTransactionsAreAdded() {
+    void pagingStaysConsistentWhileTransactionsAreAdded() {
         List<String> before = new ArrayList<>();
         for (int i = 0; i < 25; i++) {
             before.add(log.pass(Duration.ofHours(3)).commit("bank-a").value());
@@ -171,7 +171,7 @@ class HistoryIT {
     }
 
     @Test
-    void ofTwoFeedersAtOnceEachTransactionHasOneRow() {
+    void concurrentFeedersWriteOneRowPerTransaction() {
         try (HistorySite second = new HistorySite(database, LONG)) {
             log = new Ledger(site.backlog(), second.backlog());
             log.lead();
@@ -191,7 +191,7 @@ class HistoryIT {
     }
 
     @Test
-    void aLaterStateStaysWhateverComesAfterIt() throws SQLException {
+    void olderStateNeverOverwritesANewerOne() throws SQLException {
         awaitRows(0);
         HistoryStore store = site.anotherStore();
         TransactionId id = log.abort(Vote.PREPARED, "bank-a");
@@ -205,7 +205,7 @@ class HistoryIT {
     }
 
     @Test
-    void whatTheDatabaseRefusesIsWrittenWithoutItsTexts() throws SQLException {
+    void rowRejectedByTheDatabaseIsWrittenWithoutItsTexts() throws SQLException {
         awaitRows(0);
         run("alter table history_transaction add constraint picky check (name <> 'bad')");
         TransactionId good = log.commitNamed("good", "bank-a");
@@ -217,7 +217,7 @@ class HistoryIT {
     }
 
     @Test
-    void aGapIsShownWhereThePageHasToLeaveSomethingOut() {
+    void showsAGapOnlyIfItOverlapsTheSearch() {
         site.close();
         site = new HistorySite(database, LONG);
         log = new Ledger(site.backlog());
@@ -236,13 +236,13 @@ class HistoryIT {
     }
 
     @Test
-    void wholeDaysAreDroppedAndWhatEndedLateStays() throws SQLException {
+    void purgeDropsWholeDaysButKeepsLateFinishingTransactions() throws SQLException {
         TransactionId old = log.commit("bank-a");
         TransactionId late = log.newId();
         log.apply(new Command.Begin(late, null, Duration.ofHours(1)));
         log.pass(Duration.ofDays(3));
         TransactionId lost = log.commit("bank-a");
-        // Begun three days ago, and aborted just now, for its deadline has passed.
+        // Begun three days ago, and aborted just now because its deadline has passed.
         log.apply(new Command.AbortIfExpired(late));
         awaitRows(3);
         HistoryStore store = site.anotherStore();
@@ -256,7 +256,7 @@ class HistoryIT {
     }
 
     @Test
-    void keptForSecondsTheyGoOneByOne() throws SQLException {
+    void retentionOfSecondsDeletesRowsIndividually() throws SQLException {
         site.close();
         site = new HistorySite(database, Duration.ofSeconds(1));
         log = new Ledger(site.backlog());
@@ -268,7 +268,7 @@ class HistoryIT {
     }
 
     @Test
-    void manyAreAllThereOnce() {
+    void writesEachOfManyTransactionsOnce() {
         int many = Integer.getInteger("history.transactions", 5_000);
         Set<String> ended = new HashSet<>();
         long begun = System.nanoTime();
@@ -292,7 +292,7 @@ class HistoryIT {
     }
 
     @Test
-    void whatOperatorsDidIsFoundByWhoWhatAndWhen() {
+    void findsOperatorActionsByOperatorActionAndTime() {
         TransactionId retried = hazard();
         log.apply(new Command.Retry(retried, "bob"));
         log.acknowledge(retried);
@@ -356,7 +356,7 @@ class HistoryIT {
     }
 
     @Test
-    void noTextOfAParticipantIsAReasonToStop() {
+    void nulCharacterInATextDoesNotStopTheFeeder() {
         TransactionId id = hazard();
         log.acknowledge(id);
         log.apply(new Command.Resolve(

@@ -13,7 +13,7 @@ import org.springframework.context.annotation.AnnotationConfigApplicationContext
 import org.springframework.core.env.MapPropertySource;
 import tools.jackson.databind.json.JsonMapper;
 
-/** All of a node that belongs to its history, with a real database and without the rest of the node. */
+/** The history components of a node, with a real database and without the rest of the node. */
 final class HistorySite implements AutoCloseable {
 
     private final AnnotationConfigApplicationContext context = new AnnotationConfigApplicationContext();
@@ -45,7 +45,7 @@ final class HistorySite implements AutoCloseable {
         return context.getBean(FeedCondition.class);
     }
 
-    /** What another node would write with. */
+    /** Returns a second store, as another node would have. */
     HistoryStore anotherStore() {
         return new PostgresStore(
                 context.getBean("historyWriting", DataSource.class),

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 
-/** A log without network and disk, whose time the test sets; the observers see it as one node's. */
+/** An in-memory log whose time the test controls. To its observers it is the log of one node. */
 final class Ledger {
 
     static final Instant START = Instant.parse("2026-03-01T12:00:00Z");
@@ -76,7 +76,7 @@ final class Ledger {
         return TransactionId.of(now.millis(), bits);
     }
 
-    /** Decides to commit, which is the end of it, as nobody has anything to commit. */
+    /** Decides to commit, which finishes the transaction because no branch has anything to commit. */
     TransactionId commit(String... participants) {
         return commit(newId(), participants);
     }
@@ -92,7 +92,7 @@ final class Ledger {
         return commit(id, participants);
     }
 
-    /** Decides to abort; prepared branches keep it open. */
+    /** Decides to abort. Prepared branches keep the transaction unfinished. */
     TransactionId abort(Vote vote, String... participants) {
         TransactionId id = newId();
         apply(new Command.DecideAbort(id, AbortReason.REQUESTED, "by a test", branches(vote, participants)));

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** A history in memory, which may fail before or after it has done what it was told. */
+/** An in-memory history store that can fail before or after an operation takes effect. */
 final class NotedHistory implements HistoryStore {
 
     private static final Views VIEWS = new Views(() -> Ledger.START);

@@ -1,3 +1,4 @@
+/** Tests of the transaction history, with a fake store and with a real database. */
 @NullMarked
 package dev.concordat.coordinator.history;
 

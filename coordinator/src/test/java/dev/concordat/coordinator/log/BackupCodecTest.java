@@ -23,7 +23,7 @@ class BackupCodecTest {
     private final SplittableRandom random = new SplittableRandom(seed);
 
     @Test
-    void everyStateComesBackAsItWasWithItsHeader() throws IOException {
+    void everyStateRoundTripsWithItsHeader() throws IOException {
         for (int i = 0; i < 50; i++) {
             CoordinatorState state = Samples.state(random, MILLIS, random.nextInt(300));
             BackupHeader header = new BackupHeader(1, "bank", 3, "n2", 4_711, 9, new LogTime(MILLIS));
@@ -35,7 +35,7 @@ class BackupCodecTest {
     }
 
     @Test
-    void aBackupThatWasCutShortIsNeverRead() throws IOException {
+    void rejectsATruncatedBackup() throws IOException {
         byte[] bytes = bytes();
         for (int length = 0; length < bytes.length; length++) {
             byte[] cut = Arrays.copyOf(bytes, length);
@@ -46,9 +46,9 @@ class BackupCodecTest {
         }
     }
 
-    /** Its length stands where no digest covers it, and behind it comes the end. */
+    /** No digest covers the trailer's length, and the file ends right after the trailer. */
     @Test
-    void aTrailerThatSaysItIsLongerIsDamage() throws IOException {
+    void rejectsATrailerWithAnOverstatedLength() throws IOException {
         byte[] bytes = bytes();
         for (int i = bytes.length - 64; i < bytes.length; i++) {
             if (bytes[i] == bytes.length - 1 - i) {
@@ -74,7 +74,7 @@ class BackupCodecTest {
     }
 
     @Test
-    void aBackupOfAHigherLevelIsNotReadAndSaysSo() throws IOException {
+    void rejectsABackupOfAHigherLevelWithTheReason() throws IOException {
         byte[] bytes = bytes(
                 new BackupHeader(FeatureLevels.supported() + 1, "bank", 1, "n1", 0, 0, LogTime.ZERO),
                 CoordinatorState.empty());
@@ -83,7 +83,7 @@ class BackupCodecTest {
     }
 
     @Test
-    void whetherAFileIsWholeIsSeenWithoutReadingIt(@TempDir Path directory) throws IOException {
+    void checksAFileForCompletenessWithoutDecodingIt(@TempDir Path directory) throws IOException {
         byte[] bytes = bytes();
         Path file = Files.write(directory.resolve("whole"), bytes);
         assertThat(BackupCodec.isWhole(file)).isTrue();

@@ -24,20 +24,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Whatever bytes come, a decoder reads them or says that they are unreadable: it throws nothing else, believes no length
- * and comes to an end. What it reads, it writes so that it is read as the same again.
+ * Fuzzes the decoders. For any bytes, a decoder returns a value or reports them as unreadable: it throws nothing else,
+ * trusts no length, and terminates. Every decoded value survives another round trip.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class DecoderFuzzTest {
 
     private static final long MILLIS = 1_790_000_000_000L;
 
-    /** A reader may use a buffer for each record, and an empty record has two bytes. */
+    /** A decoder may allocate a buffer per record, and an empty record has two bytes. */
     private static final long BYTES_PER_BYTE = 5_000;
 
     private static final long BYTES = 4 * 1024 * 1024;
 
-    /** Below this many inputs it is chance whether some are read and some are not. */
+    /** With fewer inputs, getting both readable and unreadable ones is a matter of chance. */
     private static final int TELLING = 1_000;
 
     private int read;
@@ -57,7 +57,7 @@ class DecoderFuzzTest {
         assertBothWays(inputs);
     }
 
-    /** The state machine is total: what can be read can be applied, and the state that results can be kept. */
+    /** The state machine is total: every decodable entry can be applied, and the resulting state can be stored. */
     private static CoordinatorState applied(CoordinatorState state, LogEntry entry) throws IOException {
         CoordinatorState after = state;
         for (Command command : entry.commands()) {
@@ -106,7 +106,7 @@ class DecoderFuzzTest {
         }
     }
 
-    /** Noise alone would be refused at the door, and valid inputs alone would prove nothing. */
+    /** Random noise alone would be rejected immediately, and valid inputs alone would prove nothing. */
     private void assertBothWays(int inputs) {
         if (inputs >= TELLING) {
             assertThat(read).as("inputs that were read").isBetween(inputs / 20, inputs - inputs / 20);

@@ -32,7 +32,7 @@ class EntryCodecTest {
     private final SplittableRandom random = new SplittableRandom(seed);
 
     @Test
-    void everyCommandComesBackAsItWas() {
+    void everyCommandRoundTrips() {
         for (int i = 0; i < 2_000; i++) {
             LogEntry entry = entry(random.nextInt(1, 5));
 
@@ -60,7 +60,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void severalEntriesBecomeOneOfTheTimeAtWhichTheyGotIntoTheLog() {
+    void joinedEntriesShareTheTimestampOfTheirAppend() {
         List<LogEntry> entries = List.of(entry(3), entry(1), entry(2));
         byte[] joint = EntryCodec.join(
                 entries.stream().map(EntryCodec::encode).toList(), FeatureLevels.neededByJointEntries());
@@ -86,7 +86,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void jointEntriesAreNotReadBelowTheirLevelNorWithinEachOther() {
+    void rejectsJointEntriesBelowTheirLevelOrNested() {
         List<byte[]> entries = List.of(EntryCodec.encode(entry(1)), EntryCodec.encode(entry(1)));
         int level = FeatureLevels.neededByJointEntries();
         byte[] early = EntryCodec.join(entries, level - 1);
@@ -97,7 +97,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void aTimeStampPutBehindAnEntryReplacesItsTime() {
+    void appendedTimestampReplacesTheEntrysTime() {
         LogEntry entry = entry(3);
         byte[] bytes = EntryCodec.encode(entry);
         byte[] stamp = EntryCodec.timeStamp(new LogTime(123_456_789));
@@ -125,7 +125,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void aBranchThatAnInstanceHoldsIsNotWrittenWhereANodeCouldNotReadIt() {
+    void heldBranchIsNotWrittenBelowItsFeatureLevel() {
         BranchSpec held = new BranchSpec(new BranchId("1"), new ParticipantName("clinic"), null, null, "i-7");
         for (Command command : List.of(
                 new Command.Enlist(Samples.id(1), held),
@@ -141,7 +141,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void aTraceIsNotWrittenWhereANodeCouldNotReadIt() {
+    void traceIsNotWrittenBelowItsFeatureLevel() {
         TraceParent trace = new TraceParent(0, 1, 2, (byte) 1);
         for (Command command : List.of(
                 new Command.DecideCommit(Samples.id(1), List.of(), null, null, trace),
@@ -171,9 +171,12 @@ class EntryCodecTest {
                 .isInstanceOf(UnreadableLogException.class);
     }
 
-    /** Found by {@link DecoderFuzzTest}: the sum of the two overflows, and so do the milliseconds of the first alone. */
+    /**
+     * Found by {@link DecoderFuzzTest}: the sum of the two values overflows, and so does the first alone in
+     * milliseconds.
+     */
     @Test
-    void aDurationBeyondMeasureIsDamage() {
+    void rejectsAnOverflowingDuration() {
         for (int nanos : new int[] {0, Integer.MAX_VALUE}) {
             DurationRecord endless = DurationRecord.newBuilder()
                     .setSeconds(Long.MAX_VALUE)
@@ -195,7 +198,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void damagedBytesAreAnErrorOfTheLogAndNothingElse() {
+    void corruptBytesThrowOnlyUnreadableLogException() {
         byte[] bytes = EntryCodec.encode(entry(4));
         for (int i = 0; i < 2_000; i++) {
             byte[] damaged = bytes.clone();
@@ -208,9 +211,9 @@ class EntryCodecTest {
         }
     }
 
-    /** More than are remembered; other tests of this JVM may take the place of some meanwhile. */
+    /** Uses more branches than the cache holds. Other tests in this JVM may evict some concurrently. */
     @Test
-    void branchesThatLookAlikeAreMostlyKeptOnceAndNeverMixedUp() {
+    void equalBranchesAreUsuallyInternedAndNeverMixedUp() {
         Set<BranchSpec> kept = Collections.newSetFromMap(new IdentityHashMap<>());
         for (int i = 0; i < 6_000; i++) {
             BranchSpec spec = new BranchSpec(

@@ -12,19 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A log of one node that is in memory and leads from the start. Every entry goes through the codec and the same
- * {@link Replica} as in production. Appends are applied before {@link #append} returns. Failures are ordered in advance.
+ * An in-memory, single-node log that is the leader from the start. Every entry goes through the codec and the same
+ * {@link Replica} as in production. Appends are applied before {@link #append} returns. Tests script failures in
+ * advance.
  */
 public final class FakeLog implements ReplicatedLog {
 
-    /** What becomes of the next append. */
+    /** The outcome of the next append. */
     public enum Fate {
         APPLIED,
-        /** Not appended, and said so. */
+        /** Not appended, and reported as refused. */
         REFUSED,
-        /** Applied, but the appender is not told. */
+        /** Applied, but reported as an unknown outcome. */
         APPLIED_AND_INDETERMINATE,
-        /** Lost, but the appender is not told. */
+        /** Lost, and reported as an unknown outcome. */
         LOST_AND_INDETERMINATE
     }
 
@@ -44,25 +45,25 @@ public final class FakeLog implements ReplicatedLog {
         replica.leading(1);
     }
 
-    /** Decides about the next append only. */
+    /** Sets the outcome of the next append only. */
     public synchronized FakeLog next(Fate fate) {
         next = fate;
         return this;
     }
 
-    /** This node becomes leader of a later term. */
+    /** Makes this node the leader of a later term. */
     public synchronized void lead(long newTerm) {
         term = newTerm;
         replica.leading(newTerm);
     }
 
-    /** This node gives up leadership; appends are refused until it leads again. */
+    /** Gives up leadership. Appends are refused until this node leads again. */
     public synchronized void stepDown() {
         term = null;
         replica.notLeading();
     }
 
-    /** Entries appended so far. */
+    /** Returns the number of entries appended so far. */
     public synchronized long entries() {
         return entries;
     }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * What an earlier version wrote stays readable. A golden file is written once and never edited; a new schema gets files
- * of its own beside these.
+ * Checks that data written by earlier versions stays readable. A golden file is written once and never edited; a new
+ * schema gets additional files.
  */
 class GoldenFilesTest {
 
@@ -118,14 +118,14 @@ class GoldenFilesTest {
                     new Command.DecideAbort(id(4), AbortReason.REQUESTED, null, List.of(), null, "alice", null)));
 
     @Test
-    void ownersAndActionsOfLevelThreeAreReadAndStillWrittenSo() throws IOException {
+    void levelThreeOwnersAndActionsMatchTheGoldenFile() throws IOException {
         assertThat(EntryCodec.decode(ByteBuffer.wrap(golden("entry-level3-owners.hex"))))
                 .isEqualTo(ENTRY_OF_LEVEL_3);
         assertThat(hex(EntryCodec.encode(ENTRY_OF_LEVEL_3))).isEqualTo(hex(golden("entry-level3-owners.hex")));
     }
 
     @Test
-    void theOwnersInASnapshotOfLevelThreeAreReadAndStillWrittenSo() throws IOException {
+    void levelThreeSnapshotOwnersMatchTheGoldenFile() throws IOException {
         CoordinatorState state = SnapshotCodec.read(new ByteArrayInputStream(golden("snapshot-level3-owners.hex")));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         SnapshotCodec.write(state, written);
@@ -149,7 +149,7 @@ class GoldenFilesTest {
             List.of(OF_ANOTHER_NODE));
 
     @Test
-    void jointEntriesOfLevelFourAreReadAndStillWrittenSo() throws IOException {
+    void levelFourJointEntriesMatchTheGoldenFile() throws IOException {
         assertThat(EntryCodec.decode(ByteBuffer.wrap(golden("entry-level4-joint.hex"))))
                 .isEqualTo(JOINT_ENTRY);
         assertThat(hex(EntryCodec.encode(JOINT_ENTRY))).isEqualTo(hex(golden("entry-level4-joint.hex")));
@@ -170,7 +170,7 @@ class GoldenFilesTest {
                     List.of(new DatabaseRef("d1k3xz", "orders")))));
 
     @Test
-    void pollingInstancesOfLevelFiveAreReadAndStillWrittenSo() throws IOException {
+    void levelFivePollingInstancesMatchTheGoldenFiles() throws IOException {
         CoordinatorState state = Protocol.apply(
                         CoordinatorState.empty(),
                         new Command.AnnounceNode(new ClusterNode("n1", "http://n1", 5, "1")),
@@ -208,14 +208,14 @@ class GoldenFilesTest {
                             id(2), AbortReason.REQUESTED, null, List.of(branch("1", null, null)), null, null, TRACE)));
 
     @Test
-    void tracesOfLevelThreeAreReadAndStillWrittenSo() throws IOException {
+    void levelThreeTracesMatchTheGoldenFile() throws IOException {
         assertThat(EntryCodec.decode(ByteBuffer.wrap(golden("entry-level3-traces.hex"))))
                 .isEqualTo(ENTRY_WITH_TRACES);
         assertThat(hex(EntryCodec.encode(ENTRY_WITH_TRACES))).isEqualTo(hex(golden("entry-level3-traces.hex")));
     }
 
     @Test
-    void theTracesInASnapshotOfLevelThreeAreReadAndStillWrittenSo() throws IOException {
+    void levelThreeSnapshotTracesMatchTheGoldenFile() throws IOException {
         CoordinatorState state = SnapshotCodec.read(new ByteArrayInputStream(golden("snapshot-level3-traces.hex")));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         SnapshotCodec.write(state, written);
@@ -227,14 +227,14 @@ class GoldenFilesTest {
     }
 
     @Test
-    void anEntryOfLevelTwoIsReadAndStillWrittenSo() throws IOException {
+    void levelTwoEntryMatchesTheGoldenFile() throws IOException {
         assertThat(EntryCodec.decode(ByteBuffer.wrap(golden("entry-level2.hex"))))
                 .isEqualTo(ENTRY_OF_LEVEL_2);
         assertThat(hex(EntryCodec.encode(ENTRY_OF_LEVEL_2))).isEqualTo(hex(golden("entry-level2.hex")));
     }
 
     @Test
-    void aSnapshotOfLevelTwoIsReadAndStillWrittenSo() throws IOException {
+    void levelTwoSnapshotMatchesTheGoldenFile() throws IOException {
         CoordinatorState state = SnapshotCodec.read(new ByteArrayInputStream(golden("snapshot-level2.hex")));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         SnapshotCodec.write(state, written);
@@ -247,7 +247,10 @@ class GoldenFilesTest {
         assertThat(hex(written.toByteArray())).isEqualTo(hex(golden("snapshot-level2.hex")));
     }
 
-    /** Two of one kind, an abort, and one that is still kept whole. */
+    /**
+     * Returns a state with two summaries of the same kind, one of an abort, and one transaction that is still stored in
+     * full.
+     */
     private static CoordinatorState summarized() {
         CoordinatorState state = CoordinatorState.restore(
                 Policy.DEFAULT,
@@ -275,7 +278,7 @@ class GoldenFilesTest {
     }
 
     @Test
-    void summariesOfLevelThreeAreReadAndStillWrittenSo() throws IOException {
+    void levelThreeSummariesMatchTheGoldenFile() throws IOException {
         CoordinatorState state = summarized();
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         SnapshotCodec.write(state, written);

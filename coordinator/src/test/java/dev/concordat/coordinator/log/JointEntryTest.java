@@ -9,14 +9,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node does with an entry of which parts come from different nodes. */
+/** Tests how a node applies an entry whose parts come from different nodes. */
 class JointEntryTest {
 
     private final Replica replica = new Replica("n1", 1, List.of());
 
-    /** A follower that got no answer sends its entry again, and the leader may join both. */
+    /** A follower that received no response resends its entry, and the leader may join both copies. */
     @Test
-    void ofTwinsInOneEntryTheFirstBringsTheReplies() {
+    void firstOfTwoDuplicatesInAnEntrySuppliesTheReplies() {
         Replica.Expected expected = replica.expect();
         LogEntry own = replica.entry(expected, begin(1));
         LogEntry ofAnother = new LogEntry("n2", 1, expected.sequence(), 1, LogTime.ZERO, begin(2));

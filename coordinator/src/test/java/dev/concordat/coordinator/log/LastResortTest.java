@@ -12,14 +12,14 @@ class LastResortTest {
     private final LastResort resort = new LastResort((reason, cause) -> halted.add(reason));
 
     @Test
-    void aThreadThatDiesForLackOfMemoryStopsTheNodeAndIsNamed() {
+    void uncaughtOutOfMemoryErrorHaltsTheNodeAndNamesTheThread() {
         resort.uncaughtException(new Thread("grpc-7"), new OutOfMemoryError("a test's"));
 
         assertThat(halted).singleElement().asString().contains("grpc-7");
     }
 
     @Test
-    void aThreadThatDiesOfItsOwnFaultIsOnlySpokenOf() {
+    void otherUncaughtExceptionsDoNotHaltTheNode() {
         resort.uncaughtException(new Thread("grpc-7"), new IllegalStateException("a test's"));
 
         assertThat(halted).isEmpty();

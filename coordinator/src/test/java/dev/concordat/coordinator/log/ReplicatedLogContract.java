@@ -19,17 +19,17 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** What every {@link ReplicatedLog} promises; run against the fake and the real one. */
+/** The contract test of {@link ReplicatedLog}, run against the fake and the real implementation. */
 public abstract class ReplicatedLogContract {
 
     private static final Duration BOUND = Duration.ofSeconds(20);
 
-    /** What an observer was told. */
+    /** An observer that records its notifications. */
     public static final class Seen implements LogObserver {
         final List<Long> indices = Collections.synchronizedList(new ArrayList<>());
         final List<Effect> effects = Collections.synchronizedList(new ArrayList<>());
         final List<Long> terms = Collections.synchronizedList(new ArrayList<>());
-        /** Of what each snapshot could contain, the newest entry. */
+        /** For each snapshot, the index of the newest entry that it could contain. */
         final List<Long> kept = Collections.synchronizedList(new ArrayList<>());
 
         @Override
@@ -54,10 +54,10 @@ public abstract class ReplicatedLogContract {
 
     protected abstract ReplicatedLog log();
 
-    /** What the observer of the log under test was told. */
+    /** Returns the notifications that the log under test sent to its observer. */
     protected abstract Seen seen();
 
-    /** Whether the log under test is the one that leads. */
+    /** Returns whether the log under test is the leader. */
     protected abstract boolean leads();
 
     @Test
@@ -82,7 +82,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void aReadContainsWhatWasAppendedBefore() {
+    void readIncludesEarlierAppends() {
         TransactionId id = Samples.id(4);
         await(log().append(List.of(begin(id))));
 
@@ -99,7 +99,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void aTwinChangesNothing() {
+    void duplicateCommandChangesNothing() {
         TransactionId id = Samples.id(5);
         Command abort = new Command.DecideAbort(id, AbortReason.REQUESTED, null, List.of());
         await(log().append(List.of(abort)));
@@ -110,7 +110,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void manyAppendsAtOnceAllGetTheirOwnReplies() {
+    void concurrentAppendsEachGetTheirOwnReplies() {
         List<CompletableFuture<List<Reply>>> appends = new ArrayList<>();
         for (int i = 0; i < 200; i++) {
             appends.add(log().append(List.of(begin(Samples.id(1_000 + i)))));
@@ -135,7 +135,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void dependentsDoNotRunOnTheThreadThatApplies() {
+    void dependentStagesDoNotRunOnTheApplyThread() {
         await(log().append(List.of(begin(Samples.id(7)))).thenCompose(replies -> log().read()));
         await(log().append(List.of(begin(Samples.id(8))))
                 .thenApply(replies -> await(log().append(List.of(begin(Samples.id(9)))))));
@@ -165,7 +165,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void theStatusKnowsTheLeaderAndThePositions() {
+    void statusReportsTheLeaderAndTheIndices() {
         await(log().append(List.of(begin(Samples.id(10)))));
 
         LogStatus status = log().status();
@@ -179,7 +179,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void aSnapshotContainsWhatWasApplied() {
+    void snapshotContainsTheAppliedEntries() {
         await(log().append(List.of(begin(Samples.id(11)))));
         long applied = seen().indices.getLast();
 
@@ -187,9 +187,9 @@ public abstract class ReplicatedLogContract {
         assertThat(log().status().indices().snapshot()).isGreaterThanOrEqualTo(applied);
     }
 
-    /** Or they would miss for good what the entries in it have told. */
+    /** Otherwise observers would permanently miss the effects of the entries in the snapshot. */
     @Test
-    void observersAreToldBeforeASnapshotReplacesEntries() {
+    void notifiesObserversBeforeASnapshotReplacesEntries() {
         await(log().append(List.of(begin(Samples.id(14)))));
 
         long snapshot = log().takeSnapshot();
@@ -200,7 +200,7 @@ public abstract class ReplicatedLogContract {
     }
 
     @Test
-    void aLeaderIsToldSo() {
+    void notifiesObserversOfLeadership() {
         await(log().append(List.of(begin(Samples.id(12)))));
 
         if (leads()) {
@@ -228,7 +228,7 @@ public abstract class ReplicatedLogContract {
         return new Command.Begin(id, null, Duration.ofSeconds(60));
     }
 
-    /** The result, or the log's own exception. */
+    /** Returns the result, or throws the log's own exception. */
     protected static <T> T await(CompletableFuture<T> call) {
         try {
             return call.orTimeout(BOUND.toSeconds(), TimeUnit.SECONDS).join();

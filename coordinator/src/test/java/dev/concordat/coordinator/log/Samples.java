@@ -20,17 +20,17 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** Commands and states for tests, drawn from a seeded generator. */
+/** Commands and states for tests, generated from a seeded random source. */
 public final class Samples {
 
-    /** Kinds of commands that {@link #command} draws; a test compares it with the sealed interface. */
+    /** The number of command kinds that {@link #command} generates. A test compares it with the sealed interface. */
     static final int KINDS = 20;
 
     private static final long NOW = System.currentTimeMillis();
 
     private Samples() {}
 
-    /** An identifier created now, the same for the same number in this JVM. */
+    /** Returns an identifier with the current time, which is the same for the same number within this JVM. */
     public static TransactionId id(int number) {
         return id(NOW, number);
     }
@@ -84,7 +84,7 @@ public final class Samples {
         };
     }
 
-    /** A state that many random commands led to, with the same commands on offer to replay. */
+    /** Returns the state that results from many random commands, which can be generated again for replay. */
     static CoordinatorState state(RandomGenerator random, long millis, int commands) {
         CoordinatorState state = CoordinatorState.empty();
         for (int i = 0; i < commands; i++) {

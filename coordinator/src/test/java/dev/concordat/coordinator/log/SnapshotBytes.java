@@ -22,8 +22,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Snapshots and backups whose records were changed while checksum and digest are right: those would keep every mutated
- * input out, and a decoder must not need them to be safe.
+ * Builds snapshots and backups with mutated records but a valid checksum and digest. Those checks would otherwise
+ * reject every mutated input, and a decoder must be safe without them.
  */
 final class SnapshotBytes {
 
@@ -83,7 +83,7 @@ final class SnapshotBytes {
         }
     }
 
-    /** All but the trailer. */
+    /** Returns all records except the trailer. */
     private static List<SnapshotRecord> records(byte[] snapshot) throws IOException {
         List<SnapshotRecord> records = new ArrayList<>();
         ByteArrayInputStream in = new ByteArrayInputStream(snapshot);

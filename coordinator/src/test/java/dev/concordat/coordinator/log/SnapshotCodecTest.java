@@ -23,7 +23,7 @@ class SnapshotCodecTest {
     private final SplittableRandom random = new SplittableRandom(seed);
 
     @Test
-    void everyStateComesBackAsItWas() throws IOException {
+    void everyStateRoundTrips() throws IOException {
         Set<Status> phases = EnumSet.noneOf(Status.class);
         for (int i = 0; i < 200; i++) {
             CoordinatorState state = Samples.state(random, MILLIS, random.nextInt(300));
@@ -43,9 +43,9 @@ class SnapshotCodecTest {
         assertThat(bytes(read(bytes(state)))).as("-Dseed=%d", seed).isEqualTo(bytes(state));
     }
 
-    /** Its length stands where no digest covers it, and behind it comes the end. */
+    /** No digest covers the trailer's length, and the file ends right after the trailer. */
     @Test
-    void aTrailerThatSaysItIsLongerIsDamage() throws IOException {
+    void rejectsATrailerWithAnOverstatedLength() throws IOException {
         byte[] bytes = bytes(Samples.state(random, MILLIS, 50));
         for (int i = bytes.length - 64; i < bytes.length; i++) {
             if (bytes[i] == bytes.length - 1 - i) {

@@ -1,4 +1,4 @@
-/** Tests of the codecs, the replica and the port, and a log without replication for other tests. */
+/** Tests of the codecs, the replica and the log interface, and an unreplicated fake log for other tests. */
 @NullMarked
 package dev.concordat.coordinator.log;
 

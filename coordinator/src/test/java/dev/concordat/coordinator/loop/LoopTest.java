@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What ends a loop, and what does not. */
+/** Tests which events end a loop and which do not. */
 class LoopTest {
 
     private static final Duration SOON = Duration.ofSeconds(20);
@@ -38,7 +38,7 @@ class LoopTest {
 
     @ParameterizedTest
     @MethodSource("whateverIsThrown")
-    void whateverAStepThrowsTheNextOneComes(Supplier<Throwable> thrown) {
+    void continuesAfterAnyThrowableFromAStep(Supplier<Throwable> thrown) {
         AtomicInteger cleaned = new AtomicInteger();
         try (Loop loop = Loop.start(
                 Thread.ofVirtual(),
@@ -57,7 +57,7 @@ class LoopTest {
     }
 
     @Test
-    void whatFailsWhileCleaningUpDoesNotEndItEither() {
+    void continuesAfterAFailureDuringCleanup() {
         try (Loop loop = Loop.start(
                 Thread.ofVirtual(),
                 () -> {
@@ -74,7 +74,7 @@ class LoopTest {
     }
 
     @Test
-    void closingEndsItEvenInTheMiddleOfAWait() {
+    void closeEndsTheLoopEvenDuringAWait() {
         AtomicReference<@Nullable Thread> thread = new AtomicReference<>();
         Loop loop = Loop.start(Thread.ofVirtual(), () -> {
             thread.set(Thread.currentThread());

@@ -1,4 +1,4 @@
-/** Tests of work that is repeated. */
+/** Tests of background loops. */
 @NullMarked
 package dev.concordat.coordinator.loop;
 

@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 
-/** Alerts are raised by what they are for, and lead to what to do. */
+/** Checks that alerts fire on their intended conditions and link to the runbook. */
 class AlertsTest {
 
     @Test
@@ -37,9 +37,9 @@ class AlertsTest {
                 .containsExactly("a_total", "d_e", "f");
     }
 
-    /** With {@code CI_PROMTOOL=required} in the environment its absence is a failure. */
+    /** With {@code CI_PROMTOOL=required} in the environment, a missing promtool fails the test. */
     @Test
-    void promtoolAgreesAndItsTestsPass() throws IOException, InterruptedException {
+    void promtoolAcceptsTheRulesAndTheirTestsPass() throws IOException, InterruptedException {
         Optional<Validator> promtool = Validator.find("promtool");
         if (!"required".equals(System.getenv("CI_PROMTOOL"))) {
             Assumptions.assumeTrue(

@@ -46,7 +46,7 @@ class CoordinatorMetersTest {
     }
 
     @Test
-    void aParticipantOutOfReachCountsUntilACallArrives() {
+    void participantCountsAsUnreachableUntilACallReachesIt() {
         assertThat(unreachableAfter("no connection")).isOne();
         assertThat(unreachableAfter(null)).isZero();
     }

@@ -14,13 +14,16 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** {@code -Dmetrics.write} writes the table anew. The starter has a test of the same name for those of services. */
+/**
+ * Checks the documented table of coordinator metrics against the code; {@code -Dmetrics.write} regenerates it. The
+ * starter has a test of the same name for the metrics of services.
+ */
 class MetricsPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "metrics.md");
 
     @Test
-    void thePageSaysOfCoordinatorsWhatTheCodeSays() throws IOException {
+    void documentedCoordinatorMetricsMatchTheCode() throws IOException {
         String page = Files.readString(PAGE);
         List<String> rows =
                 Stream.of(CoordinatorMetric.values()).map(MetricsPageTest::row).toList();

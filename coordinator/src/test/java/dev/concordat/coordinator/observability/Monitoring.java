@@ -16,12 +16,12 @@ import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What the files of coordinator/deploy/monitoring ask Prometheus. */
+/** Extracts the Prometheus queries from the files in coordinator/deploy/monitoring. */
 public final class Monitoring {
 
     static final Path MONITORING = Path.of("deploy", "monitoring");
 
-    /** Everything of PromQL that looks like a name and is none of a metric. */
+    /** The parts of PromQL that look like names but are not metric names. */
     private static final List<Pattern> NO_METRICS = List.of(
             Pattern.compile("\"[^\"]*\""),
             Pattern.compile("\\[[^\\]]*\\]"),
@@ -37,7 +37,7 @@ public final class Monitoring {
 
     private Monitoring() {}
 
-    /** One alert rule: its name, its expression, and where it leads. */
+    /** An alert rule: its name, its expression and its runbook link. */
     record Alert(String name, String expression, String runbook) {}
 
     @SuppressWarnings("unchecked")
@@ -65,8 +65,8 @@ public final class Monitoring {
     }
 
     /**
-     * Every metric of coordinators that a rule or a panel names, but for {@code up}, which Prometheus makes itself. Those of
-     * services, concordat_prepared_*, are looked for at a running bank.
+     * Returns every coordinator metric that a rule or panel uses, except {@code up}, which Prometheus generates. The
+     * services' metrics, concordat_prepared_*, are checked against a running bank.
      */
     public static Set<String> metricsOfCoordinators() throws IOException {
         Set<String> metrics = new TreeSet<>();
@@ -77,7 +77,7 @@ public final class Monitoring {
         return metrics;
     }
 
-    /** As a scrape has it. */
+    /** Returns the metric's name as it appears in a scrape. */
     public static String prometheusName(CoordinatorMetric metric) {
         String name = PROMETHEUS.name(metric.getName(), metric.getType(), metric.getBaseUnit());
         return metric.getType() == Meter.Type.COUNTER ? name + "_total" : name;

@@ -56,7 +56,7 @@ class NodeConditionTest {
     }
 
     @Test
-    void aFollowerWithoutALeaderSaysSo() {
+    void followerReportsAMissingLeader() {
         assertThat(kind(status(null, Role.FOLLOWER, false))).isEqualTo(Kind.NO_LEADER);
         assertThat(kind(status("n2", Role.CANDIDATE, false))).isEqualTo(Kind.NO_LEADER);
     }
@@ -82,7 +82,7 @@ class NodeConditionTest {
     }
 
     @Test
-    void aNodeWithoutMemoryIsSickAndSaysWhatIsMissing() {
+    void nodeLowOnMemoryIsSickAndReportsTheShortage() {
         vitals.heap(new NodeVitals.Heap(1, 2, true));
 
         NodeCondition condition = of(status("n1", Role.LEADER, true), Instant.EPOCH);
@@ -108,7 +108,7 @@ class NodeConditionTest {
     }
 
     @Test
-    void aRestoredNodeIsNotReadyWhileNewWorkWouldCountAsLostAndSaysForHowLong() {
+    void restoredNodeIsNotReadyDuringTheLostPeriodAndReportsHowLong() {
         LogStatus leader = status("n1", Role.LEADER, true);
 
         NodeCondition condition = of(leader, NOW.plusSeconds(299));

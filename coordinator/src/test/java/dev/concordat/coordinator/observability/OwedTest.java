@@ -37,7 +37,7 @@ class OwedTest {
     }
 
     @Test
-    void nothingIsOwedOfWhatHasEnded() {
+    void finishedTransactionsHaveNoPendingDelivery() {
         apply(commit(1, "1"), 1);
         apply(new Command.Acknowledge(Samples.id(1), new BranchId("1")), 2);
 
@@ -45,7 +45,7 @@ class OwedTest {
     }
 
     @Test
-    void theOldestDecisionCountsWhateverItsTransactionsAge() {
+    void usesTheOldestDecisionRegardlessOfTransactionAge() {
         apply(commit(2, "1", "2"), 1);
         apply(commit(1, "1"), 5);
         apply(new Command.ReportHazard(Samples.id(2), new BranchId("2"), null), 6);
@@ -54,7 +54,7 @@ class OwedTest {
     }
 
     @Test
-    void aLeaderIsAheadOfItsSlowestFollower() {
+    void followerLagIsTheDistanceToTheSlowestFollower() {
         LogStatus status = status(100L, 90L, 40L);
 
         assertThat(CoordinatorMeters.followerLag(status)).isEqualTo(60);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.slf4j.LoggerFactory;
 
 /**
- * An outage is two lines, however long it lasts and however often the participant is called meanwhile. An application that starts
- * takes away whoever listens to the log, so none may start beside this.
+ * Tests that an outage logs two lines, regardless of its length and of the number of calls. A starting application
+ * removes log appenders, so none may start concurrently with this test.
  */
 @ResourceLock("applications")
 class ReachLogTest {
@@ -63,7 +63,7 @@ class ReachLogTest {
     }
 
     @Test
-    void theLeaderSaysOnceThatItIsOutOfReachAndOnceThatItIsBack() {
+    void leaderLogsAnOutageAndItsEndOnceEach() {
         feed.leading(1);
         outage();
 
@@ -79,7 +79,7 @@ class ReachLogTest {
     }
 
     @Test
-    void othersLeaveThatToTheLeader() {
+    void followersDoNotLogOutages() {
         feed.leading(1);
         feed.notLeading();
         outage();

@@ -32,9 +32,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Figures, not a test of the build. A node with 256 MB of heap starts as after {@code kill -9}, with {@code
- * -Dfigures.undelivered} transactions whose participant is away; takes more for {@code -Dfigures.seconds}, or refuses them;
- * and the participant comes back.
+ * Benchmarks a node with a large backlog; not part of the regular build. A node with a 256 MB heap starts as after
+ * {@code kill -9}, with {@code -Dfigures.undelivered} transactions whose participant is down. It accepts or rejects
+ * more for {@code -Dfigures.seconds}, and then the participant returns.
  */
 @EnabledIfSystemProperty(named = "figures.seconds", matches = "\\d+")
 class BacklogBenchmark {
@@ -58,7 +58,7 @@ class BacklogBenchmark {
     private final AtomicLong deliveries = new AtomicLong();
 
     @Test
-    void aSmallHeapWhoseParticipantIsAway(@TempDir Path directory) throws Exception {
+    void measuresASmallHeapWhileTheParticipantIsDown(@TempDir Path directory) throws Exception {
         int bank = Ports.free();
         Path output = directory.resolve("output");
         startEmpty(directory, output);
@@ -76,7 +76,7 @@ class BacklogBenchmark {
         }
     }
 
-    /** The middle one of five, as one start may be lucky. */
+    /** Takes the median of five starts, because a single start may be an outlier. */
     private void startEmpty(Path directory, Path output) throws IOException {
         List<Usage> starts = new ArrayList<>();
         for (int i = 0; i < STARTS; i++) {
@@ -110,7 +110,7 @@ class BacklogBenchmark {
             clients.add(Thread.ofVirtual().start(() -> commitUntil(node.port(), end)));
         }
         for (int second = 10; second <= seconds; second += 10) {
-            // Time goes by: the load is measured in it.
+            // The load is measured over this interval.
             Thread.sleep(10_000);
             System.out.printf(
                     "%d s: accepted %,d, refused %,d, failed %d, longest stall %d ms, connections %d%n",
@@ -150,7 +150,7 @@ class BacklogBenchmark {
             }
         } else {
             refused.incrementAndGet();
-            // A client that is refused does not come back at once.
+            // A rejected client backs off.
             Thread.sleep(100);
         }
     }
@@ -163,7 +163,7 @@ class BacklogBenchmark {
         bank.start();
         try {
             for (int seconds = 0; seconds < 180 && node.measured(UNFINISHED) > 0; seconds++) {
-                // Asking more often would take what is measured.
+                // Polling more often would distort the measurement.
                 Thread.sleep(1_000);
             }
         } finally {

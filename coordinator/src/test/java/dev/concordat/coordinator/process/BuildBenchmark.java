@@ -16,9 +16,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Figures, not a test of the build: what a commit takes of several builds, with a cluster of three each. All run at once and take
- * turns, {@code -Dfigures.turns} times, so that a machine that gets slower does so for each. {@code -Dfigures.builds} has their
- * jars, with commas. It ends with each beside the one before it: ratios, turn by turn.
+ * Compares the cost of a commit across builds, with a three-node cluster for each; not part of the regular build. All
+ * clusters run concurrently and are loaded in rotation, {@code -Dfigures.turns} times, so that a machine slowdown
+ * affects all of them. {@code -Dfigures.builds} is the comma-separated list of jars. The result is each build's ratio
+ * to the previous one, per turn.
  */
 @EnabledIfSystemProperty(named = "figures.builds", matches = ".+")
 class BuildBenchmark {
@@ -34,7 +35,7 @@ class BuildBenchmark {
     }
 
     @Test
-    void whatACommitTakesOfEach(@TempDir Path directory) throws IOException, InterruptedException {
+    void measuresCommitCostOfEachBuild(@TempDir Path directory) throws IOException, InterruptedException {
         String[] jars = System.getProperty("figures.builds").split(",", -1);
         for (String jar : jars) {
             Path home = Files.createDirectory(directory.resolve(Integer.toString(clusters.size())));
@@ -91,7 +92,7 @@ class BuildBenchmark {
         }
     }
 
-    /** The median, the least and the greatest. */
+    /** Formats the median, minimum and maximum. */
     private static String spread(List<Double> ratios) {
         return "%.2f (%.2f to %.2f)"
                 .formatted(

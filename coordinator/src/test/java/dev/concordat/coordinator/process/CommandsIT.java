@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 import org.junit.jupiter.api.Test;
 
-/** Commands of the packaged jar, as they are typed. */
+/** Runs the commands of the packaged jar as a user types them. */
 class CommandsIT {
 
     private static final Path JAR = Path.of("target", "concordat-coordinator.jar");
@@ -21,7 +21,7 @@ class CommandsIT {
     private static final int FORMAT_AT = 6;
     private static final int FORMAT_OF_JAVA_17 = 61;
 
-    /** How it ended, with both of its outputs. */
+    /** The exit code, and the combined standard output and error. */
     private record Ended(int code, String output) {}
 
     private static Ended run(String... words) throws IOException, InterruptedException {
@@ -35,7 +35,7 @@ class CommandsIT {
     }
 
     @Test
-    void theJarTellsWhatItCanDo() throws IOException, InterruptedException {
+    void jarListsItsCommands() throws IOException, InterruptedException {
         Ended help = run("help");
 
         assertThat(help.code()).isZero();
@@ -53,7 +53,7 @@ class CommandsIT {
     }
 
     @Test
-    void whatGoesWrongIsSaidInOneLine() throws IOException, InterruptedException {
+    void reportsAnErrorInOneLine() throws IOException, InterruptedException {
         assertThat(run("statsu"))
                 .satisfies(ended -> assertThat(ended.code()).isEqualTo(1))
                 .satisfies(ended -> assertThat(ended.output().lines())
@@ -68,9 +68,9 @@ class CommandsIT {
                         .startsWith("show: No coordinator answers"));
     }
 
-    /** Then it can say what it lacks. */
+    /** This lets an older JVM report which Java version is required. */
     @Test
-    void anOlderJavaCanReadWhereTheJarBegins() throws IOException {
+    void olderJavaCanLoadTheJarsEntryPoint() throws IOException {
         try (JarFile jar = new JarFile(JAR.toFile())) {
             for (String name : List.of("Main", "OlderJava")) {
                 String entry = "BOOT-INF/classes/dev/concordat/coordinator/" + name + ".class";

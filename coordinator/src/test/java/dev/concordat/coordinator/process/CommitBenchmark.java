@@ -18,9 +18,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Figures, not a test of the build: what a commit of two branches takes of a node's processor time, asked for
- * in several ways that take turns, {@code -Dfigures.rounds} times. Processor time says more than throughput where others
- * use the machine too.
+ * Benchmarks a node's CPU time per two-branch commit; not part of the regular build. Several request modes alternate,
+ * {@code -Dfigures.rounds} times. On a shared machine, CPU time is more meaningful than throughput.
  */
 @EnabledIfSystemProperty(named = "figures.rounds", matches = "\\d+")
 class CommitBenchmark {
@@ -28,14 +27,17 @@ class CommitBenchmark {
     private static final int LAST = 5;
     private static final int PAIRS = 9;
 
-    /** They go before all else where the system lets them. A node remembers millions of transactions when they are done. */
+    /**
+     * Enables both JIT compilers, with top thread priority where the system allows it. The heap is large because a node
+     * retains millions of transactions by the time they finish.
+     */
     private static final List<String> BOTH_COMPILERS = List.of(
             "-XX:TieredStopAtLevel=4", "-Xmx1g", "-XX:ThreadPriorityPolicy=1", "-XX:CompilerThreadPriority=-15");
 
     private final Figures figures = new Figures(Path.of("target", "figures.properties"));
 
     @Test
-    void whatACommitTakes(@TempDir Path directory) throws IOException, InterruptedException {
+    void measuresCommitCostOnOneNode(@TempDir Path directory) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), "")) {
             register(bank, node);
@@ -63,10 +65,13 @@ class CommitBenchmark {
         }
     }
 
-    /** The JVM's second compiler needs minutes of full load, {@code -Dfigures.warm} seconds at most, and halves what a commit takes. */
+    /**
+     * The C2 JIT compiler needs minutes of full load, at most {@code -Dfigures.warm} seconds, and halves the cost of a
+     * commit.
+     */
     @Test
     @EnabledIfSystemProperty(named = "figures.warm", matches = "\\d+")
-    void whatACommitTakesOfANodeThatHasRunForMinutes(@TempDir Path directory) throws IOException, InterruptedException {
+    void measuresCommitCostOnOneWarmNode(@TempDir Path directory) throws IOException, InterruptedException {
         String both = "export _JAVA_OPTIONS='" + String.join(" ", BOTH_COMPILERS) + "';";
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), both)) {
@@ -93,7 +98,7 @@ class CommitBenchmark {
         new WarmUp(Duration.ofSeconds(Integer.getInteger("figures.warm")), figures).run(what, nodes, slice);
     }
 
-    /** The one in the middle of the last ones, by its rate. */
+    /** Returns the most recent results' median by rate. */
     private static CommitLoad.Result lately(List<CommitLoad.Result> results) {
         List<CommitLoad.Result> last = results.subList(Math.max(0, results.size() - LAST), results.size());
         return last.stream()
@@ -104,8 +109,7 @@ class CommitBenchmark {
 
     @Test
     @EnabledIfSystemProperty(named = "figures.warm", matches = "\\d+")
-    void whatACommitTakesOfThreeThatHaveRunForMinutes(@TempDir Path directory)
-            throws IOException, InterruptedException {
+    void measuresCommitCostOnThreeWarmNodes(@TempDir Path directory) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 ThreeNodes nodes = new ThreeNodes(directory, BOTH_COMPILERS.toArray(String[]::new))) {
             for (int node = 0; node < 3; node++) {
@@ -152,9 +156,12 @@ class CommitBenchmark {
         }));
     }
 
-    /** Whoever asks another node than the leader makes it send an entry there, unless it goes where the answer says. */
+    /**
+     * A request to a follower makes it forward an entry to the leader, unless the client follows the leader hint in the
+     * response.
+     */
     @Test
-    void whatACommitTakesOfThree(@TempDir Path directory) throws IOException, InterruptedException {
+    void measuresCommitCostOnThreeNodes(@TempDir Path directory) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 ThreeNodes nodes = new ThreeNodes(directory, "-Xmx512m")) {
             for (int node = 0; node < 3; node++) {

@@ -18,45 +18,45 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Callers who commit transactions of two prepared branches for {@code -Dfigures.slice} seconds, each over a connection of its own and
- * without a pause, and what that takes of the nodes. One way of calling at a time.
+ * Generates commit load and measures its cost on the nodes. Callers commit transactions with two prepared branches for
+ * {@code -Dfigures.slice} seconds, each over its own connection and without pausing. One request mode runs at a time.
  */
 final class CommitLoad {
 
     static final int SECONDS = Integer.getInteger("figures.slice", 8);
 
-    /** The name of one way. */
+    /** The name of the request mode that matches the starter. */
     static final String AS_THE_STARTER = "66 in groups at the leader";
 
     static final String JSON = "application/json";
 
-    /** What is not exactly that goes by Spring MVC. */
+    /** Any content type other than the exact one above goes through Spring MVC. */
     private static final String SLOW_JSON = "application/json;charset=utf-8";
 
     private final List<ProcessHandle> nodes;
     private final String branches;
 
     /**
-     * What came of one way.
+     * The result of one request mode.
      *
-     * @param rate commits a second
-     * @param micros of processor time of all nodes for each
-     * @param refused calls that were refused or failed
+     * @param rate commits per second
+     * @param micros CPU time of all nodes per commit, in microseconds
+     * @param refused calls that were rejected or failed
      */
     record Result(double rate, double micros, long refused) {}
 
-    /** Of the last so many figures: those before them were for warming up. */
+    /** Returns the median of the last measurements. The earlier ones are warm-up. */
     static double medianOfLast(int count, List<Double> figures) {
         List<Double> last = figures.reversed().stream().limit(count).sorted().toList();
         return last.get(last.size() / 2);
     }
 
-    /** Of participants {@code bank-1} and {@code bank-2}, which the nodes know. */
+    /** Creates load for the registered participants {@code bank-1} and {@code bank-2}. */
     CommitLoad(List<ProcessHandle> nodes) {
         this(nodes, "");
     }
 
-    /** The caller says where the participants are. */
+    /** Creates load whose requests carry the participant's callback URL. */
     CommitLoad(List<ProcessHandle> nodes, SmallParticipant bank) {
         this(nodes, "\"callback\":\"" + bank.url() + "\",");
     }
@@ -67,7 +67,7 @@ final class CommitLoad {
         this.branches = "\"branches\":[" + branch.formatted(1) + "," + branch.formatted(2) + "]}";
     }
 
-    /** One commit in each request; callers are shared among those ports. */
+    /** Sends one commit per request, with the callers spread over the ports. */
     Result alone(String way, int callers, List<Integer> ports) throws InterruptedException {
         return run(way, callers, 1, ports, connection -> isAnswered(connection, JSON, branches));
     }
@@ -76,15 +76,15 @@ final class CommitLoad {
         return run(way, callers, 1, ports, connection -> isAnswered(connection, SLOW_JSON, branches));
     }
 
-    /** So many commits in each request. */
+    /** Sends the given number of commits per request. */
     Result together(String way, int callers, int each, List<Integer> ports) throws InterruptedException {
         return run(way, callers, each, ports, connection -> areAnswered(connection, each, branches));
     }
 
     /**
-     * Every way of calling a cluster, once, by their names.
+     * Runs every request mode once and returns the results by name.
      *
-     * @param inGroups whether the build knows groups
+     * @param inGroups whether the build supports grouped commits
      */
     Map<String, Result> inEachWay(ThreeNodes cluster, boolean inGroups) throws IOException, InterruptedException {
         List<Integer> leader = cluster.leaderAlone();
@@ -104,18 +104,22 @@ final class CommitLoad {
         return results;
     }
 
-    /** One call, and whether it has come to something. */
+    /** One call, which reports whether it succeeded. */
     private interface Call {
         boolean by(KeptConnection connection) throws IOException;
     }
 
-    /** @param branches the end of its body */
+    /**
+     * Sends one commit and returns whether it succeeded.
+     *
+     * @param branches the end of the request body
+     */
     static boolean isAnswered(KeptConnection connection, String type, String branches) throws IOException {
         String path = "/v1/transactions/" + newId() + "/commit";
         return connection.post(path, type, "{\"await\":\"decision\"," + branches) == 200;
     }
 
-    /** Of commits that go together each has an answer of its own. */
+    /** Sends a group of commits, each of which has its own result. */
     static boolean areAnswered(KeptConnection connection, int commits, String branches) throws IOException {
         String body = IntStream.range(0, commits)
                 .mapToObj(i -> "{\"transaction\":\"" + newId() + "\"," + branches)

@@ -13,7 +13,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** Callers of one node for some seconds, each over a connection of its own, and what became of their commits. */
+/**
+ * Loads one node for some seconds with callers that each have their own connection, and records the results of their
+ * commits.
+ */
 final class Crowd {
 
     private static final String BRANCHES =
@@ -31,16 +34,18 @@ final class Crowd {
 
     /** When a caller sends the next request. */
     enum Pace {
-        /** At once, but after a refusal when he was told to. */
+        /** Immediately, except that the caller honours Retry-After when it is rejected. */
         PATIENT,
         AT_ONCE,
-        /** Once in each period, but for those in which he still waits for the last answer. */
+        /** Once per period, skipping periods in which the caller still waits for the last response. */
         BY_THE_CLOCK
     }
 
     /**
-     * @param commits in each request
-     * @param period nanoseconds, for those who go by the clock
+     * A group of callers with the same behaviour.
+     *
+     * @param commits per request
+     * @param period in nanoseconds, for callers at a fixed rate
      */
     record Callers(int count, int commits, Pace pace, long period) {}
 
@@ -52,7 +57,11 @@ final class Crowd {
         return new Callers(count, 1, Pace.AT_ONCE, 0);
     }
 
-    /** @param rate commits a second of all, in requests that are full */
+    /**
+     * Returns callers that send at a fixed rate.
+     *
+     * @param rate total commits per second, sent in full requests
+     */
     static Callers byTheClock(int count, double rate) {
         long period = Math.round(count * Limits.MAX_COMMITS / rate * SECONDS.toNanos(1));
         return new Callers(count, Limits.MAX_COMMITS, Pace.BY_THE_CLOCK, period);
@@ -86,7 +95,7 @@ final class Crowd {
                     (who.pace() == Pace.PATIENT ? nanosOfPatient : nanosOfOthers).add(now - due);
                 }
                 due = switch (who.pace()) {
-                    // Not all come back on the second.
+                    // Jitter, so that callers do not all retry at the same moment.
                     case PATIENT ->
                         isServed ? now : now + SECONDS.toNanos(connection.retryAfter()) + upTo(SECONDS.toNanos(1));
                     case AT_ONCE -> now;
@@ -111,7 +120,7 @@ final class Crowd {
         return isServed;
     }
 
-    /** Until the last answer. */
+    /** Returns the duration of the run, up to the last response. */
     double seconds() {
         return seconds;
     }
@@ -120,17 +129,17 @@ final class Crowd {
         return committed.get();
     }
 
-    /** Commits whose request was answered 503 {@code overloaded}. */
+    /** Returns the number of commits rejected with 503 {@code overloaded}. */
     long refused() {
         return refused.get();
     }
 
-    /** Those that ended in any other way, and broken connections. */
+    /** Returns the number of other failures, including broken connections. */
     long failed() {
         return failed.get();
     }
 
-    /** Within which that share of the served requests was answered. */
+    /** Returns the latency of served requests at the given quantile. */
     double millisOfAll(double share) {
         return millis(Stream.concat(nanosOfPatient.stream(), nanosOfOthers.stream()), share);
     }
@@ -139,7 +148,7 @@ final class Crowd {
         return millis(nanosOfPatient.stream(), share);
     }
 
-    /** Not a number if nobody got in, which must not end the run: the other figures are wanted just then. */
+    /** Returns NaN if no request was served. That must not end the run, because the other results matter most then. */
     private static double millis(Stream<Long> nanos, double share) {
         long[] sorted = nanos.mapToLong(Long::longValue).sorted().toArray();
         return sorted.length == 0 ? Double.NaN : NANOSECONDS.toMillis(sorted[(int) (sorted.length * share)]);

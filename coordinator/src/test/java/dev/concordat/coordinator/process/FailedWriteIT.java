@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** R9 on a real file system: files may not grow beyond a limit, so that a write to the log fails (K3, K4). */
+/** Tests R9 on a real file system: a file size limit makes a write to the log fail (K3, K4). */
 @Tag("long")
 class FailedWriteIT {
 
-    /** In the blocks of 1,024 bytes that the shell counts; more than a first segment of the log, less than two. */
+    /** In the shell's blocks of 1,024 bytes; more than the log's first segment and less than two. */
     private static final int LARGEST_FILE = 6 * 1_024;
 
     private static final int MOST_COMMITS = 400;
@@ -23,7 +23,7 @@ class FailedWriteIT {
     private Path directory;
 
     @Test
-    void aNodeWhoseLogCannotBeWrittenStopsAndHasLostNothingThatItAcknowledged() throws Exception {
+    void failedLogWriteStopsTheNodeAndLosesNoAcknowledgedCommit() throws Exception {
         String last;
         try (NodeProcess node = start("ulimit -f " + LARGEST_FILE + ";")) {
             last = commitUntilItBreaks(node);
@@ -35,7 +35,7 @@ class FailedWriteIT {
         }
     }
 
-    /** The last transaction whose commit was answered. */
+    /** Returns the last transaction whose commit was acknowledged. */
     private static String commitUntilItBreaks(NodeProcess node) throws InterruptedException {
         String last = "";
         for (int i = 0; i < MOST_COMMITS; i++) {

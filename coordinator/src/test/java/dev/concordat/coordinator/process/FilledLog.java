@@ -18,14 +18,20 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/** The data directory of a node that died with decisions to deliver, made in seconds instead of by as many calls. */
+/**
+ * Creates the data directory of a node that died with undelivered decisions. This takes seconds, unlike making as many
+ * API calls.
+ */
 final class FilledLog {
 
     private static final int GROUP = 50;
 
     private FilledLog() {}
 
-    /** Of a cluster of one; the participant's one instance is known by its port. */
+    /**
+     * Creates the directory of a single-node cluster. The participant's only instance is registered with the given
+     * port.
+     */
     static Path of(Path directory, int undelivered, String participant, int port) throws IOException {
         Path alive = directory.resolve("alive");
         Path left = directory.resolve("left");
@@ -44,7 +50,7 @@ final class FilledLog {
         return left;
     }
 
-    /** Of new transactions with two branches each. */
+    /** Returns commits of new transactions with two branches each. */
     static List<Command> commits(int count, String participant) {
         List<Command> commits = new ArrayList<>();
         for (int i = 0; i < count; i++) {
@@ -63,7 +69,7 @@ final class FilledLog {
         return new BranchSpec(new BranchId(branch), new ParticipantName(participant), null, Vote.PREPARED);
     }
 
-    /** What a process that is killed leaves: all that has been acknowledged is flushed. */
+    /** Copies the files as a killed process leaves them: every acknowledged entry is flushed. */
     private static void copy(Path from, Path to) throws IOException {
         try (Stream<Path> all = Files.walk(from)) {
             for (Path file : all.toList()) {

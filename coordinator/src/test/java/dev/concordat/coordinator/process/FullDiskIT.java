@@ -13,7 +13,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** R3 on a real small file system: refused with 503 long before a write fails, and resumed when there is room (K3). */
+/**
+ * Tests R3 on a small real file system: work is rejected with 503 long before a write fails, and resumes when space is
+ * freed (K3).
+ */
 @Tag("long")
 class FullDiskIT {
 
@@ -24,7 +27,7 @@ class FullDiskIT {
     private Path directory;
 
     @Test
-    void aNodeRefusesWorkWhileItsDiskIsNearlyFullAndGoesOnWhenItIsNot() throws Exception {
+    void nodeRejectsWorkWhileItsDiskIsNearlyFullAndThenResumes() throws Exception {
         try (TestDisk disk = TestDisk.inMemory(96);
                 NodeProcess node = start(disk)) {
             HttpResponse<String> begun = node.post("/v1/transactions", "{}");
@@ -55,7 +58,7 @@ class FullDiskIT {
         return Files.write(disk.directory().resolve("ballast"), new byte[megabytes * 1024 * 1024]);
     }
 
-    /** The last transaction that was committed before a refusal. */
+    /** Returns the last transaction that was committed before a rejection. */
     private static String commitUntilRefused(NodeProcess node) throws Exception {
         String last = "";
         for (int i = 0; i < MOST_COMMITS; i++) {

@@ -21,8 +21,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Figures, not a test of the build: as many transactions as {@code -Dfigures.hour} a second make in an hour, as fast as they go, at a
- * node with 256 MB of heap, which remembers each of them for an hour.
+ * Benchmarks an hour of retained transactions in a 256 MB heap; not part of the regular build. It runs, as fast as
+ * possible, the number of transactions that {@code -Dfigures.hour} per second produce in an hour. The node retains each
+ * for an hour.
  */
 @EnabledIfSystemProperty(named = "figures.hour", matches = "\\d+")
 class HourBenchmark {
@@ -35,13 +36,13 @@ class HourBenchmark {
     private final Queue<IOException> broken = new ConcurrentLinkedQueue<>();
 
     @Test
-    void anHourInASmallHeap(@TempDir Path directory) throws IOException, InterruptedException {
+    void measuresAnHourOfTransactionsInASmallHeap(@TempDir Path directory) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), "")) {
             node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
             int calls = Integer.getInteger("figures.hour") * 3_600 / TOGETHER;
             long begin = System.nanoTime();
-            // It is looked at now and then, while nobody calls.
+            // The node is sampled periodically, while there is no load.
             for (int look = 0; look < LOOKS; look++) {
                 AtomicInteger left = new AtomicInteger(calls / LOOKS);
                 List<Thread> callers = IntStream.range(0, CONNECTIONS)

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** L8 on a real disk that stops answering: the node ends itself, whatever its threads wait for (K2). */
+/** Tests L8 on a real disk that stops responding: the node halts itself even though its threads are blocked (K2). */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("long")
 class HungDiskIT {
@@ -30,8 +30,8 @@ class HungDiskIT {
                 committed = node.commitLarge().transaction();
                 try (AutoCloseable frozen = disk.freeze(Duration.ofSeconds(60))) {
                     assertThat(frozen).isNotNull();
-                    // The heartbeat entry of an idle log is what hangs. Threads in the frozen disk cannot end before
-                    // the thaw.
+                    // The idle log's heartbeat entry hangs. Threads blocked on the frozen disk cannot end before it
+                    // thaws.
                     await().atMost(Duration.ofSeconds(40))
                             .untilAsserted(() -> assertThat(node.output()).contains("Node halts", "the log is stuck"));
                 }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * What 1,000 idle instances cost one node with a 512 MB heap: first with their leases alone, as with callbacks, then with an open
- * poll each as well.
+ * Measures the cost of 1,000 idle instances for one node with a 512 MB heap: first with their leases alone, as with
+ * callbacks, then with an open poll each as well.
  */
 class IdlePollsBenchmark {
 
@@ -32,7 +32,7 @@ class IdlePollsBenchmark {
     private final AtomicInteger failed = new AtomicInteger();
 
     @Test
-    void measure(@TempDir Path directory) throws Exception {
+    void measuresTheCostOfIdleInstances(@TempDir Path directory) throws Exception {
         try (NodeProcess node = NodeProcess.start(
                         directory.resolve("node.log"), directory.resolve("data"), "export _JAVA_OPTIONS=-Xmx512m;");
                 ExecutorService instances = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -10,7 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** One client's connection, as cheap as can be, so that the load takes little from whom it loads. Not thread-safe. */
+/**
+ * A minimal keep-alive HTTP client connection, so that the load generator takes little CPU from the node under test.
+ * Not thread-safe.
+ */
 public final class KeptConnection implements AutoCloseable {
 
     private static final int TIMEOUT_MILLIS = 60_000;
@@ -28,7 +31,7 @@ public final class KeptConnection implements AutoCloseable {
     }
 
     /**
-     * Posts JSON; opens a connection where there is none.
+     * Posts JSON, and opens a connection if there is none.
      *
      * @return the status
      */
@@ -49,22 +52,22 @@ public final class KeptConnection implements AutoCloseable {
         }
     }
 
-    /** How often a connection had to be made. */
+    /** Returns how many connections were opened. */
     public int opened() {
         return opened;
     }
 
-    /** Of the last answer. */
+    /** Returns the status of the last response. */
     int status() {
         return status;
     }
 
-    /** Of the last answer. */
+    /** Returns the body of the last response. */
     String body() {
         return body.toString();
     }
 
-    /** Seconds after which to ask again, as an answer has said last. */
+    /** Returns the most recent Retry-After value, in seconds. */
     int retryAfter() {
         return retryAfter;
     }
@@ -142,7 +145,7 @@ public final class KeptConnection implements AutoCloseable {
         }
     }
 
-    /** The next request opens another one. */
+    /** Closes the connection. The next request opens a new one. */
     public void hangUp() throws IOException {
         close();
     }

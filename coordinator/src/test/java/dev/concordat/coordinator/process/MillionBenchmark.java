@@ -29,9 +29,10 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Figures, not a test of the build: what a transaction costs the log and the state of a cluster of one, beside a thousand that are
- * undelivered and beside {@code -Dfigures.million} of them; how long commits stand still while a snapshot of them is written;
- * and how long it takes to read it. Wants {@code -Xmx1536m -Xmn128m}, and gives that to a node which starts with as many.
+ * Benchmarks a single node with a large state; not part of the regular build. It measures a transaction's cost in the
+ * log and the state with 1,000 and with {@code -Dfigures.million} undelivered transactions, how long commits stall
+ * while their snapshot is written, and how long that snapshot takes to read. Requires {@code -Xmx1536m -Xmn128m}, and
+ * passes the same options to a node that starts with that state.
  */
 @EnabledIfSystemProperty(named = "figures.million", matches = "\\d+")
 class MillionBenchmark {
@@ -49,7 +50,7 @@ class MillionBenchmark {
     private final OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
 
     @Test
-    void besideAThousandAndAMillion(@TempDir Path directory) {
+    void measuresCommitCostWithAThousandAndAMillionUndelivered(@TempDir Path directory) {
         RaftOptions options = RaftOptions.of(
                 "n1", "concordat", directory, List.of(new RaftOptions.Member("n1", "127.0.0.1", Ports.free())));
         try (RatisLog log = open(options)) {
@@ -79,7 +80,7 @@ class MillionBenchmark {
     }
 
     @Test
-    void whileAsManyFinishedOnesAreWritten(@TempDir Path directory) {
+    void measuresStallsDuringASnapshotOfFinishedTransactions(@TempDir Path directory) {
         RaftOptions options = RaftOptions.of(
                 "n1", "concordat", directory, List.of(new RaftOptions.Member("n1", "127.0.0.1", Ports.free())));
         try (RatisLog log = open(options)) {
@@ -96,9 +97,13 @@ class MillionBenchmark {
         }
     }
 
-    /** As after {@code kill -9}; their participant stays away. Others are there, and delivery to them is part of what a commit takes. */
+    /**
+     * The node starts as after {@code kill -9}, and the backlog's participant stays down. Other participants are up,
+     * and delivery to them counts towards the cost of a commit.
+     */
     @Test
-    void aNodeThatStartsWithThemTakesMore(@TempDir Path directory) throws IOException, InterruptedException {
+    void measuresNewCommitsAfterARestartWithALargeBacklog(@TempDir Path directory)
+            throws IOException, InterruptedException {
         int million = Integer.getInteger("figures.million");
         Path few = FilledLog.of(directory.resolve("few"), 1_000, "bank", Ports.free());
         Path many = FilledLog.of(directory.resolve("many"), million, "bank", Ports.free());
@@ -122,9 +127,9 @@ class MillionBenchmark {
         }
     }
 
-    /** As in a container with a limit of one. Java is only told so: it is not kept from the others. */
+    /** Simulates a container with one CPU. The JVM is only configured that way, and can still use the other CPUs. */
     @Test
-    void aNodeWithOneProcessorWritesTheirSnapshot(@TempDir Path directory) throws IOException {
+    void measuresALargeSnapshotOnOneProcessor(@TempDir Path directory) throws IOException {
         Path many = FilledLog.of(directory, Integer.getInteger("figures.million"), "bank", Ports.free());
         try (NodeProcess node = start(many, "-XX:ActiveProcessorCount=1")) {
             awaitIdle(node);
@@ -132,7 +137,7 @@ class MillionBenchmark {
         }
     }
 
-    /** Of a participant that is there; milliseconds. */
+    /** Returns the milliseconds until a commit with a running participant completes. */
     private static long untilAnotherIsCarriedOut(NodeProcess node) throws IOException {
         try (SmallParticipant other = new SmallParticipant("done", "")) {
             String path = "/v1/transactions/" + NodeProcess.identifier() + "/commit";
@@ -148,7 +153,7 @@ class MillionBenchmark {
         }
     }
 
-    /** A leader goes through all that it has to deliver, once: that is not what a commit takes. */
+    /** Waits for the leader's one-time scan of its outstanding deliveries, which is not part of a commit's cost. */
     private static void awaitIdle(NodeProcess node) {
         ProcessHandle process = node.process().toHandle();
         await().atMost(Duration.ofMinutes(3)).until(() -> {
@@ -158,13 +163,18 @@ class MillionBenchmark {
         });
     }
 
-    /** With all of its heap at once: the serial collector lets it grow by full collections, of a second each. */
+    /**
+     * Starts a node with its full heap, because the serial collector grows the heap by full collections of a second
+     * each.
+     */
     private static NodeProcess start(Path data, String option) throws IOException {
         String options = "export _JAVA_OPTIONS='-Xms%dm -Xmx%<dm -Xmn128m %s';".formatted(HEAP_MEBIBYTES, option);
         return NodeProcess.start(data.resolveSibling("output"), data, options);
     }
 
-    /** Processor time of a commit, with all that a node does meanwhile; in turns, as the machine's speed changes. */
+    /**
+     * Compares CPU time per commit, background work included. The nodes alternate, because the machine's speed varies.
+     */
     private void compare(NodeProcess empty, NodeProcess full) throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "")) {
             List<Double> ratios = new ArrayList<>();
@@ -202,7 +212,10 @@ class MillionBenchmark {
         return RatisLog.open(options, List.of(), (why, cause) -> System.out.println(why));
     }
 
-    /** As a coordinator does when it starts: finished transactions become summaries from a higher level on. */
+    /**
+     * Raises the feature level as a starting coordinator does, because only higher levels summarize finished
+     * transactions.
+     */
     private static void raiseLevel(RatisLog log) {
         int newest = FeatureLevels.supported();
         log.append(List.of(
@@ -217,7 +230,7 @@ class MillionBenchmark {
         }
     }
 
-    /** Commits and acknowledges so many, and says what each has cost. */
+    /** Commits and acknowledges the given number of transactions, and returns the CPU microseconds per transaction. */
     private long cycles(RatisLog log, int count) {
         long before = system.getProcessCpuTime();
         for (int i = 0; i < count; i += GROUP) {
@@ -243,7 +256,7 @@ class MillionBenchmark {
         return longestStall(() -> log.append(FilledLog.commits(1, "bank")).join(), meanwhile);
     }
 
-    /** The longest time without an answer to somebody who commits all the time, in milliseconds. */
+    /** Returns the longest wait for a response, in milliseconds, of a client that commits continuously. */
     private static long longestStall(Runnable commit, Runnable meanwhile) {
         CompletableFuture<Void> beside = CompletableFuture.runAsync(
                 meanwhile, task -> Thread.ofPlatform().start(task));
@@ -259,7 +272,7 @@ class MillionBenchmark {
 
     private static void pause(long millis) {
         try {
-            // The time in which something is measured.
+            // The measurement interval.
             Thread.sleep(millis);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

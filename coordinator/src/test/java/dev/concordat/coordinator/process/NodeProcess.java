@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** The packaged coordinator in a process of its own, called by HTTP. */
+/** Runs the packaged coordinator in a separate process and calls it over HTTP. */
 final class NodeProcess implements AutoCloseable {
 
     private static final Path JAR =
@@ -34,7 +34,11 @@ final class NodeProcess implements AutoCloseable {
     private final int port;
     private final String url;
 
-    /** @param before what the shell does first, such as setting a limit */
+    /**
+     * Starts the process.
+     *
+     * @param before shell commands to run first, such as setting a limit
+     */
     private NodeProcess(Path output, Path dataDir, String before, List<String> arguments) throws IOException {
         this.port = Ports.free();
         this.output = output;
@@ -51,7 +55,7 @@ final class NodeProcess implements AutoCloseable {
                 .start();
     }
 
-    /** A cluster of one that is ready. */
+    /** Starts a single-node cluster and waits until it is ready. */
     static NodeProcess start(Path output, Path dataDir, String before, String... arguments) throws IOException {
         List<String> all = new ArrayList<>(List.of(arguments));
         all.add("--concordat.raft.address=127.0.0.1:" + Ports.free());
@@ -100,7 +104,7 @@ final class NodeProcess implements AutoCloseable {
                 HttpResponse.BodyHandlers.ofString());
     }
 
-    /** The sum of what the node measures under names and tags that begin so. */
+    /** Returns the sum of the node's metrics whose name and tags start with the prefix. */
     long measured(String begin) throws IOException, InterruptedException {
         List<String> lines = get("/actuator/prometheus")
                 .body()
@@ -131,7 +135,7 @@ final class NodeProcess implements AutoCloseable {
         return new Commit(id, post("/v1/transactions/" + id + "/commit", largeCommit()));
     }
 
-    /** A commit and its answer. */
+    /** A commit and its response. */
     record Commit(String transaction, HttpResponse<String> answer) {}
 
     private static String largeCommit() {
@@ -149,7 +153,7 @@ final class NodeProcess implements AutoCloseable {
         return TransactionId.of(System.currentTimeMillis(), random).value();
     }
 
-    /** Everything that the process has printed. */
+    /** Returns all output of the process. */
     String output() {
         try {
             return Files.readString(output);
@@ -162,7 +166,7 @@ final class NodeProcess implements AutoCloseable {
         return process;
     }
 
-    /** Waits for the process to end by itself. */
+    /** Waits for the process to exit on its own. */
     int exitCode(Duration atMost) throws InterruptedException {
         assertThat(process.waitFor(atMost.toSeconds(), TimeUnit.SECONDS))
                 .as(() -> "the node should have ended: " + output())

@@ -8,11 +8,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node as in a container with a limit of one processor. {@link MillionBenchmark} measures what its callers notice. */
+/** Tests a node as in a container with one CPU. {@link MillionBenchmark} measures the effect on its callers. */
 class OneProcessorIT {
 
     @Test
-    void oneCallThatComputesForLongLeavesACarrierToTheOthers(@TempDir Path directory) throws Exception {
+    void longComputationLeavesACarrierThreadForOtherRequests(@TempDir Path directory) throws Exception {
         String limit = "export _JAVA_OPTIONS=-XX:ActiveProcessorCount=1;";
         try (NodeProcess node = NodeProcess.start(directory.resolve("output"), directory.resolve("data"), limit)) {
             assertThat(Jcmd.ask(node.process().toHandle(), List.of("Thread.vthread_scheduler")))

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
-/** The build after this one, or before it: the same jar, with a class in front of it that says what level it supports. */
+/**
+ * Simulates a newer or older version: the same jar, preceded on the class path by a class that declares the supported
+ * feature level.
+ */
 final class OtherBuild {
 
     private static final Path LEVELS = Path.of("src/main/java/dev/concordat/coordinator/log/FeatureLevels.java");

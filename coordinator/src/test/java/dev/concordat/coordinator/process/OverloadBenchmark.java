@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Figures, not a test of the build: what a node gives 64 commits at once, what it gives a crowd of {@code -Dfigures.callers} for {@code
- * -Dfigures.crowd} seconds, and what the 64 get afterwards.
+ * Benchmarks overload; not part of the regular build. It measures a node with 64 concurrent commits, then with {@code
+ * -Dfigures.callers} callers for {@code -Dfigures.crowd} seconds, and then with the 64 again.
  */
 @EnabledIfSystemProperty(named = "figures.callers", matches = "\\d+")
 class OverloadBenchmark {
@@ -37,25 +37,29 @@ class OverloadBenchmark {
     private final int callers = Integer.getInteger("figures.callers");
     private final int crowdSeconds = Integer.getInteger("figures.crowd", 20);
 
-    /** Who comes. */
+    /** The kind of overload. */
     enum Kind {
-        /** Whoever is refused comes back when he was told to. So little more arrives than is served. */
+        /** Rejected callers honour Retry-After, so little more arrives than is served. */
         PATIENT,
-        /** All but 64 come back at once. */
+        /** All but 64 callers retry immediately. */
         IMPATIENT,
-        /** Ten times the commits that the node has decided before, by the clock and whatever it answers; in groups, as services send them. */
+        /**
+         * Ten times the node's measured commit rate, at a fixed rate regardless of the responses, and in groups as
+         * services send them.
+         */
         TENFOLD
     }
 
     @ParameterizedTest
     @EnumSource
-    void beforeDuringAndAfter(Kind kind, @TempDir Path directory) throws IOException, InterruptedException {
+    void measuresThroughputBeforeDuringAndAfterOverload(Kind kind, @TempDir Path directory)
+            throws IOException, InterruptedException {
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = start(kind, directory)) {
             register(bank, node);
             List<Crowd.Callers> usual = usual(kind);
             phase(kind + ".warm", node, usual, SIDE_SECONDS);
-            // Machines get faster and slower within minutes, so that a crowd is compared with both its sides.
+            // A machine's speed varies within minutes, so the overload is compared with the phases before and after it.
             double capacity = phase(kind + ".before", node, usual, SIDE_SECONDS);
             List<Crowd.Callers> crowd = crowd(kind, capacity);
             phase(kind + ".crowd", node, crowd, crowdSeconds);
@@ -69,10 +73,13 @@ class OverloadBenchmark {
         }
     }
 
-    /** And after as many commits without a crowd, which tells what is the crowd's doing from what any load does. */
+    /**
+     * Also profiles the same number of commits without overload, to separate the effect of overload from that of any
+     * load.
+     */
     @ParameterizedTest
     @EnumSource(names = {"IMPATIENT", "TENFOLD"})
-    void whereMemoryGoes(Kind kind, @TempDir Path directory) throws Exception {
+    void profilesMemoryUnderOverload(Kind kind, @TempDir Path directory) throws Exception {
         long commits;
         try (SmallParticipant bank = new SmallParticipant("done", "");
                 NodeProcess node = start(kind, directory.resolve("crowded"));
@@ -103,20 +110,22 @@ class OverloadBenchmark {
         }
     }
 
-    /** A node for each crowd: its small heap has no room to remember the commits of all. */
+    /** Starts a new node for each kind of overload, because its small heap cannot retain the commits of all. */
     private static NodeProcess start(Kind kind, Path directory) throws IOException {
-        // In groups a fast machine commits more than a heap of 256 MB remembers.
+        // With grouped commits, a fast machine commits more than a 256 MB heap can retain.
         String heap = kind == Kind.TENFOLD ? "export _JAVA_OPTIONS=-Xmx512m;" : "";
         Files.createDirectories(directory);
         return NodeProcess.start(directory.resolve("output"), directory.resolve("data"), heap);
     }
 
-    /** Otherwise what nobody takes fills the memory, and new work is refused for that. */
+    /**
+     * Without a registered participant, undelivered decisions fill the heap and new work is rejected for that reason.
+     */
     private static void register(SmallParticipant bank, NodeProcess node) throws IOException, InterruptedException {
         node.put("/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"PT1H\"}");
     }
 
-    /** Returns commits a second at its end. */
+    /** Returns the commits per second at the end of the warm-up. */
     private static double warmUp(Kind kind, SmallParticipant bank, NodeProcess node)
             throws IOException, InterruptedException {
         register(bank, node);
@@ -137,7 +146,7 @@ class OverloadBenchmark {
         };
     }
 
-    /** Returns commits a second. */
+    /** Returns the commits per second. */
     private double phase(String name, NodeProcess node, List<Crowd.Callers> who, int seconds)
             throws InterruptedException {
         Crowd crowd = Crowd.run(node.port(), who, seconds);

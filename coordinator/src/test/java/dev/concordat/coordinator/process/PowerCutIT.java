@@ -27,16 +27,16 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What is left when the power fails at the worst moment (S5, S19). Needs root. */
+/** Tests which data survives a power failure at the worst moment (S5, S19). Requires root. */
 @Tag("long")
 class PowerCutIT {
 
-    /** More than one segment of the log holds. */
+    /** More commits than fit into one log segment. */
     private static final int COMMITS = 620;
 
     private static final int CUTS = 2;
 
-    /** Of those that were acknowledged, the newest are the ones in danger. */
+    /** The newest acknowledged commits are the ones at risk. */
     private static final int CHECKED = 20;
 
     @TempDir
@@ -50,7 +50,7 @@ class PowerCutIT {
     }
 
     @Test
-    void ofAVoteThatWasWrittenOursKeepsTheNewOneAndTheClassInRatisTheOldOne() throws Exception {
+    void patchedStreamKeepsTheNewVoteWhileStockRatisLosesIt() throws Exception {
         try (URLClassLoader ratis = librariesOnly()) {
             Constructor<?> stock =
                     ratis.loadClass(AtomicFileOutputStream.class.getName()).getConstructor(File.class);
@@ -63,14 +63,14 @@ class PowerCutIT {
     }
 
     @Test
-    void everythingAcknowledgedSurvivesAlsoInNewSegmentsAndAfterASnapshot() throws Exception {
+    void acknowledgedCommitsSurviveInNewSegmentsAndAfterASnapshot() throws Exception {
         try (TestDisk disk = TestDisk.ext4(256)) {
             List<String> committed = new ArrayList<>();
             for (int cut = 1; cut <= CUTS; cut++) {
                 try (NodeProcess node = start(disk)) {
                     assertAllThere(node, committed);
                     commit(node, cut == 1 ? COMMITS : 5, committed);
-                    // The last round ends with a snapshot, and so with segments removed.
+                    // The last round ends with a snapshot, which removes segments.
                     if (cut == CUTS) {
                         assertThat(node.post("/v1/cluster/snapshots", "").statusCode())
                                 .isLessThan(300);
@@ -128,7 +128,7 @@ class PowerCutIT {
         }
     }
 
-    /** Finds classes in the jars only, so that those of Ratis are not replaced by ours. */
+    /** Returns a loader that uses only the jars, so that our patched classes do not replace those of Ratis. */
     private static URLClassLoader librariesOnly() {
         URL[] jars = Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> entry.endsWith(".jar"))

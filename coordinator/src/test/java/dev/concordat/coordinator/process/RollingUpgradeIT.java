@@ -15,15 +15,15 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Three processes of this build become, one by one and under load, processes of a build that supports one feature level
- * more, made by the test itself. Nothing is lost or refused, the level rises when the last one has been replaced, and
- * then there is no way back (S18).
+ * Tests a rolling upgrade of three processes under load, to a version with one more feature level that the test
+ * creates. No commit is lost or rejected, the level rises once the last node is replaced, and a downgrade is then
+ * impossible (S18).
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("long")
 class RollingUpgradeIT {
 
-    /** A start from the jar takes 15 s of processor time, and there are others who want it. */
+    /** A start from the jar takes 15 s of CPU time, and other tests compete for the CPU. */
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     private static final int PRESENT = FeatureLevels.supported();
@@ -43,7 +43,7 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void aClusterIsUpgradedNodeByNodeUnderLoadAndThenThereIsNoWayBack() throws Exception {
+    void clusterUpgradesNodeByNodeUnderLoadAndThenRejectsADowngrade() throws Exception {
         Path nextBuild = OtherBuild.supporting(NEXT, directory.resolve("next"));
         ThreeNodes three = new ThreeNodes(directory);
         nodes = three;
@@ -58,7 +58,7 @@ class RollingUpgradeIT {
         three.stop(0);
         three.start(0, nextBuild);
         three.awaitReady(PATIENCE);
-        // Back again: what the next build wrote meanwhile, its last snapshot too, is for this build to read.
+        // Downgrade: this version must read everything that the next one wrote, including its last snapshot.
         three.stop(0);
         three.start(0, null);
         three.awaitReady(PATIENCE);
@@ -79,7 +79,7 @@ class RollingUpgradeIT {
         assertThat(load.failures()).isEmpty();
         assertThat(load.acknowledged()).hasSizeGreaterThan(50);
         three.stop(0);
-        // Until another node leads.
+        // Wait until another node is the leader.
         String first = load.acknowledged().getFirst();
         await().atMost(PATIENCE)
                 .until(() -> three.get(1, "/v1/transactions/" + first).contains("\"decision\""));
@@ -92,9 +92,9 @@ class RollingUpgradeIT {
                 .contains("start this node with the version that the other nodes run");
     }
 
-    /** A branch that an instance holds is of level 2: nothing of it is written while a member could not read it. */
+    /** Held branches need level 2, so none is written while any member cannot read it. */
     @Test
-    void aHeldBranchIsRefusedWhileOneNodeRunsAnOlderBuildAndTakenWhenItHasBeenReplaced() throws Exception {
+    void heldBranchIsRejectedUntilTheLastOlderNodeIsUpgraded() throws Exception {
         Path firstLevel = OtherBuild.supporting(1, directory.resolve("previous"));
         ThreeNodes three = new ThreeNodes(directory);
         nodes = three;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** One property makes every line of the log a JSON object, with the key-values as fields. */
+/** Tests that one property makes every log line a JSON object, with the key-values as fields. */
 class StructuredLogIT {
 
     @Test
@@ -21,7 +21,7 @@ class StructuredLogIT {
             assertThat(node.isReady()).isTrue();
         }
 
-        // The warnings of the JVM do not go through any log: there must be none.
+        // JVM warnings bypass the logger, so there must be none.
         List<String> lines = Files.readAllLines(output);
         assertThat(lines).isNotEmpty();
         JsonMapper json = JsonMapper.builder().build();

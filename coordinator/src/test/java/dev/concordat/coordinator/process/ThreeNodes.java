@@ -38,12 +38,20 @@ final class ThreeNodes implements AutoCloseable {
     private final List<@Nullable Process> running = new ArrayList<>();
     private final String members;
 
-    /** @param options of their JVMs, beside those for many of them on a small machine */
+    /**
+     * Creates a cluster of this build.
+     *
+     * @param options JVM options, in addition to those for running many JVMs on a small machine
+     */
     ThreeNodes(Path directory, String... options) throws IOException {
         this(JAR, directory, options);
     }
 
-    /** @param jar the executable one of some build */
+    /**
+     * Creates a cluster of the given build.
+     *
+     * @param jar the build's executable jar
+     */
     ThreeNodes(Path jar, Path directory, String... options) throws IOException {
         this.jar = jar;
         this.directory = directory;
@@ -71,7 +79,7 @@ final class ThreeNodes implements AutoCloseable {
                 .toList();
     }
 
-    /** Which of them leads, as it says itself. */
+    /** Returns the node that reports itself as the leader. */
     int leader() throws IOException, InterruptedException {
         for (int node = 0; node < NODES; node++) {
             if (get(node, "/actuator/prometheus").contains("concordat_log_leader 1.0")) {
@@ -81,14 +89,21 @@ final class ThreeNodes implements AutoCloseable {
         throw new IllegalStateException("nobody leads");
     }
 
-    /** The leader's port, once it has forgotten that followers had callers: until then it works in another way (ADR 41). */
+    /**
+     * Returns the leader's port once the leader has forgotten that followers forwarded requests. Until then it works in
+     * a different mode (ADR 41).
+     */
     List<Integer> leaderAlone() throws IOException, InterruptedException {
-        // It does not tell when that is.
+        // The leader does not expose when that happens.
         Thread.sleep(FOLLOWERS_FORGOTTEN);
         return List.of(ports.get(leader()));
     }
 
-    /** @param build classes to put in front of the jar, or null for the jar as it is */
+    /**
+     * Starts a node.
+     *
+     * @param build classes to put before the jar on the class path, or null for the unmodified jar
+     */
     void start(int node, @Nullable Path build) throws IOException {
         running.set(node, launch(node, build));
     }
@@ -114,7 +129,7 @@ final class ThreeNodes implements AutoCloseable {
                 .start();
     }
 
-    /** Starts this build on a node's directory where it is expected to refuse; its exit code. */
+    /** Starts this build on a node's directory, expecting startup to fail, and returns the exit code. */
     int runToItsEnd(int node) throws IOException, InterruptedException {
         Files.deleteIfExists(log(node));
         Process process = launch(node, null);
@@ -123,7 +138,7 @@ final class ThreeNodes implements AutoCloseable {
         return process.exitValue();
     }
 
-    /** Stops the node in order. */
+    /** Shuts the node down gracefully. */
     void stop(int node) throws InterruptedException {
         Process process = running.get(node);
         if (process != null) {
@@ -151,7 +166,7 @@ final class ThreeNodes implements AutoCloseable {
         }
     }
 
-    /** The feature level in force, as each node has applied it. */
+    /** Returns the feature level that each node has applied. */
     List<Integer> levels() throws IOException, InterruptedException {
         List<Integer> levels = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
@@ -169,7 +184,7 @@ final class ThreeNodes implements AutoCloseable {
         return send(node, path).body();
     }
 
-    /** The body of whatever is answered. */
+    /** Posts and returns the response body, regardless of the status. */
     String post(int node, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(urls().get(node) + path))
                 .timeout(Duration.ofSeconds(20))

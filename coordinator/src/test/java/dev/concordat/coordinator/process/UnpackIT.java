@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The jar, unpacked by its own command, and a node started as that says. */
+/** Tests the {@code unpack} command, and a node started according to its instructions. */
 @Tag("long")
 class UnpackIT {
 
@@ -38,7 +38,7 @@ class UnpackIT {
     }
 
     @Test
-    void aNodeStartsWithWhatJavaLearnt() throws IOException, InterruptedException {
+    void nodeStartsWithTheAotCache() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         Path ofVolume = Files.createDirectories(unpacked.resolve("lost+found"));
         Path said = directory.resolve("said");
@@ -53,7 +53,7 @@ class UnpackIT {
                 .noneMatch(line -> line.contains("coordinator.aot"))
                 .noneMatch(line -> line.contains("CodeCache GC Threshold"));
 
-        // As after an update of the jar alone.
+        // Simulates an update of only the jar.
         Files.setLastModifiedTime(
                 unpacked.resolve("concordat-coordinator.jar"), FileTime.from(Instant.EPOCH.plusSeconds(1)));
         assertThat(linesOfStart(unpacked)).satisfies(UnpackIT::sayOnceThatItIsNotUsed);
@@ -69,7 +69,7 @@ class UnpackIT {
                 .contains("was made by another Java or for another jar");
     }
 
-    /** What a node says until it is ready. */
+    /** Returns the lines that a node prints until it is ready. */
     private List<String> linesOfStart(Path unpacked) throws IOException, InterruptedException {
         Path log = directory.resolve("log");
         int port = Ports.free();
@@ -95,9 +95,9 @@ class UnpackIT {
         return Files.readAllLines(log);
     }
 
-    /** The first with no chance to end its node, the second in order. */
+    /** The first command is killed before it can stop its node; the second shuts down gracefully. */
     @Test
-    void whatAKilledCommandLeftIsTakenAwayByTheNext() throws IOException, InterruptedException {
+    void nextCommandStopsTheNodeLeftByAKilledOne() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         ProcessHandle left = practising(unpacked, Process::destroyForcibly);
         assertThat(left.isAlive()).isTrue();
@@ -108,7 +108,7 @@ class UnpackIT {
         Awaitility.await().until(() -> !next.isAlive());
     }
 
-    /** The node of a command that is ended while it practises. */
+    /** Ends the command during its training run and returns the command's node process. */
     private ProcessHandle practising(Path unpacked, Consumer<Process> end) throws IOException, InterruptedException {
         Path said = directory.resolve("said");
         Process unpack = run(said, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + unpacked);
@@ -123,7 +123,7 @@ class UnpackIT {
     }
 
     @Test
-    void whatIsThereStays() throws IOException, InterruptedException {
+    void refusesToUnpackIntoANonEmptyDirectory() throws IOException, InterruptedException {
         Path said = directory.resolve("said");
         Process unpack = run(said, JAVA, "-jar", JAR.toString(), "unpack", "--to=" + directory);
 

@@ -14,8 +14,8 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 
 /**
- * A client that commits one transaction after the other, by the rules of the contract: after a broken connection, a 503
- * or a 504 it asks the next node with the same body, for some time.
+ * A client that commits transactions sequentially and follows the contract: after a broken connection, a 503 or a 504,
+ * it sends the same body to the next node, for a limited time.
  */
 final class UpgradeLoad {
 
@@ -44,12 +44,12 @@ final class UpgradeLoad {
         http.close();
     }
 
-    /** Transactions whose commit was answered with 200. */
+    /** Returns the transactions whose commit returned 200. */
     List<String> acknowledged() {
         return List.copyOf(acknowledged);
     }
 
-    /** Everything else that came of a transaction. */
+    /** Returns all other results. */
     List<String> failures() {
         return List.copyOf(failures);
     }
@@ -58,7 +58,7 @@ final class UpgradeLoad {
         try {
             for (int i = 0; !Thread.currentThread().isInterrupted(); i++) {
                 commit(identifier(), i);
-                // The pace of the load, not a wait for anything.
+                // Paces the load; this does not wait for a condition.
                 Thread.sleep(20);
             }
         } catch (InterruptedException stopping) {
@@ -86,9 +86,9 @@ final class UpgradeLoad {
                     return;
                 }
             } catch (IOException unknown) {
-                // The next node knows, or decides.
+                // The next node either knows the decision or makes it.
             }
-            // As a client backs off between two attempts.
+            // Backs off between attempts, as a client does.
             Thread.sleep(50);
         }
         failures.add(id + " got no answer in " + BUDGET);

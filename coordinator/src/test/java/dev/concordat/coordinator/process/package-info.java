@@ -1,4 +1,4 @@
-/** Tests of the executable jar as a process of its own, and of how it ends. */
+/** Tests and benchmarks of the executable jar as a separate process, including how it terminates. */
 @NullMarked
 package dev.concordat.coordinator.process;
 

@@ -20,7 +20,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster is lost and restored from a backup; what was decided after the backup is never guessed (R6). */
+/** Tests restoring a lost cluster from a backup. Decisions made after the backup are never guessed (R6). */
 @BesideTheLog
 class BackupRestoreTest {
 
@@ -67,7 +67,7 @@ class BackupRestoreTest {
             committed = fresh;
         }
         servesNothingNewUntilTheWindowIsOver(backup);
-        // Started again in the same way it goes on, rather than restore once more.
+        // A restart with the same arguments continues instead of restoring again.
         try (RunningNode node = RunningNode.start(restored, arguments)) {
             assertThat(node.get(path(committed)).text("decision")).isEqualTo("commit");
             assertThat(node.get(path(later)).status()).isEqualTo(410);

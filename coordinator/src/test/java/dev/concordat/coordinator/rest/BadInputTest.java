@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Whatever is wrong with a request is said by the right problem, and nothing of it is stored. */
+/** Tests that every invalid request gets the right problem response and stores nothing. */
 @BesideTheLog
 class BadInputTest {
 
@@ -54,7 +54,7 @@ class BadInputTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("rows")
-    void isRefusedAndStoresNothing(Row row) {
+    void invalidRequestIsRejectedAndStoresNothing(Row row) {
         CoordinatorState before = node.log().applied();
         String path = row.path().replace(FRESH, node.newId().value());
         Answer answer = row.body() == null
@@ -100,7 +100,7 @@ class BadInputTest {
 
     @ParameterizedTest(name = "{index}")
     @MethodSource("reasons")
-    void abortsWhateverTheReasonIs(String reason) {
+    void abortsRegardlessOfTheReasonText(String reason) {
         String transaction = TRANSACTIONS + "/" + node.post(TRANSACTIONS, "{}").text("transaction");
 
         Answer aborted = node.post(transaction + "/abort", "{\"reason\":\"" + reason + "\"}");

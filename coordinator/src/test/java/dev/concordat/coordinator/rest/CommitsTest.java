@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Several commits in one call: each is answered by itself, whatever becomes of the others or of the call. */
+/** Tests several commits in one request. Each gets its own result, independently of the others and of the request. */
 @BesideTheLog
 class CommitsTest {
 
@@ -74,7 +74,7 @@ class CommitsTest {
     }
 
     @Test
-    void anAbortedOneDoesNotKeepTheOthersFromTheirCommit() {
+    void abortedTransactionDoesNotPreventTheOtherCommits() {
         TransactionId aborted = node.newId();
         TransactionId wanted = node.newId();
         post("/v1/transactions/" + aborted + "/abort", "{}", "client");
@@ -89,9 +89,9 @@ class CommitsTest {
         assertThat(answers.get(1).path("body").path("decision").asString()).isEqualTo("commit");
     }
 
-    /** As when the answer was lost, and each caller turns to whichever node is next, alone or with others. */
+    /** After a lost response, each caller retries at the next node, alone or in a group. */
     @Test
-    void whoAsksAgainAloneOrWithOthersIsToldTheSame() {
+    void retryAloneOrInAGroupReturnsTheSameResult() {
         TransactionId first = node.newId();
         TransactionId second = node.newId();
         String body = commit("client", Stream.of(one(first), one(second)))
@@ -116,9 +116,9 @@ class CommitsTest {
         return post(path, body, "client", "Concordat-Await", "completion");
     }
 
-    /** So that whoever reads next sees it. What takes long is no reason to keep the others waiting. */
+    /** This lets the next read see the result. A slow commit must not keep the others waiting. */
     @Test
-    void whoAsksForItIsAnsweredWhenTheBranchesHaveDoneAsDecided() throws IOException {
+    void awaitingCompletionRespondsAfterTheBranchesHaveFinished() throws IOException {
         try (SmallParticipant done = new SmallParticipant("done", "");
                 SmallParticipant slow = new SmallParticipant("retry", "not yet")) {
             Function<SmallParticipant, String> branches =
@@ -142,21 +142,21 @@ class CommitsTest {
     }
 
     @Test
-    void allThatComeTogetherShareAnEntryOrTwo() {
+    void commitsOfOneRequestShareOneOrTwoEntries() {
         long before = node.log().status().indices().applied();
 
-        // A caller of its own: what it spends of its rate is no other test's.
+        // Uses a separate caller, so that it consumes no other test's rate limit.
         assertThat(statuses(commit("crowd", IntStream.range(0, 40).mapToObj(i -> one(node.newId())))))
                 .hasSize(40)
                 .containsOnly(200);
 
-        // Deliveries to a participant that nobody has registered add none; Raft notes its commit index now and then.
+        // Deliveries to an unregistered participant add no entries; Raft occasionally records its commit index.
         assertThat(node.log().status().indices().applied() - before).isLessThan(20);
     }
 
-    /** Here each participant votes only once the other one is asked too. */
+    /** Here each participant votes only after the other has received its vote request too. */
     @Test
-    void whoeverHasToAskForAVoteKeepsNobodyWaiting() throws IOException {
+    void votingRoundOfOneCommitDoesNotBlockTheOthers() throws IOException {
         CountDownLatch asked = new CountDownLatch(2);
         try (SmallParticipant participant = new SmallParticipant(() -> vote(asked), "")) {
             String silent = "{\"branch\":\"2\",\"participant\":\"bank-b\",\"callback\":\"" + participant.url() + "\"}";
@@ -185,14 +185,14 @@ class CommitsTest {
     }
 
     @Test
-    void eachCountsAgainstTheRateOfItsCaller() {
+    void eachCommitCountsAgainstTheCallersRateLimit() {
         List<Integer> statuses = statuses(commit("hasty", IntStream.range(0, 64).mapToObj(i -> one(node.newId()))));
 
         assertThat(statuses).contains(200, 429);
     }
 
     @Test
-    void eachHasATraceOfItsOwn() {
+    void eachCommitHasItsOwnTrace() {
         TransactionId id = node.newId();
         String traced = one(id).replace("]}", "],\"traceparent\":\"00-" + TRACE + "-00f067aa0ba902b7-01\"}");
 
@@ -203,9 +203,9 @@ class CommitsTest {
                 .containsExactly(TRACE, "");
     }
 
-    /** It counts as more work than a small one, but never as more than a node takes. */
+    /** A large body counts as more work than a small one, but never exceeds the node's capacity. */
     @Test
-    void aBodyAsLargeAsMayBeGetsIn() {
+    void admitsABodyOfTheMaximumSize() {
         String body = "{\"commits\":[" + one(node.newId()) + "]";
         String padded = body + " ".repeat(Limits.MAX_BODY_BYTES - body.length() - 1) + "}";
 
@@ -213,7 +213,7 @@ class CommitsTest {
     }
 
     @Test
-    void aFullNodeRefusesAllOfThemBeforeAnyIsDecided() {
+    void overloadedNodeRejectsAllCommitsBeforeDecidingAny() {
         TransactionId id = node.newId();
         int taken = 0;
         while (node.workload().enter()) {

@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
- * A real browser, found on the PATH together with the Node.js that drives it. Where there is none, tests are skipped and say
- * so; with {@code CI_BROWSER=required} in the environment they fail. One thread only.
+ * A real browser, found on the PATH together with the Node.js that drives it. Without one, tests are skipped with a
+ * message, or fail if the environment has {@code CI_BROWSER=required}. Not thread-safe.
  */
 final class ConsoleBrowser implements AutoCloseable {
 
@@ -33,7 +33,7 @@ final class ConsoleBrowser implements AutoCloseable {
                 .chromium()
                 .launch(new BrowserType.LaunchOptions()
                         .setExecutablePath(chromium)
-                        // Users have the cache, and a page in it keeps its connections.
+                        // Users have the back-forward cache enabled, and a cached page keeps its connections.
                         .setIgnoreDefaultArgs(List.of("--disable-back-forward-cache"))
                         .setArgs(root ? List.of("--no-sandbox") : List.of()));
     }
@@ -53,7 +53,7 @@ final class ConsoleBrowser implements AutoCloseable {
         return new ConsoleBrowser(chromium.orElseThrow());
     }
 
-    /** What somebody looks at, and everything that the browser complained of meanwhile. */
+    /** An open page, and all errors that the browser has reported for it. */
     record View(Page page, List<String> complaints) implements AutoCloseable {
 
         @Override
@@ -61,7 +61,7 @@ final class ConsoleBrowser implements AutoCloseable {
             try {
                 page.context().close();
             } catch (PlaywrightException e) {
-                // A request that the test has intercepted may come while the window closes, and find it closed.
+                // An intercepted request may arrive while the window is closing, and find it closed.
                 if (!String.valueOf(e.getMessage()).contains("has been closed")) {
                     throw e;
                 }
@@ -69,7 +69,7 @@ final class ConsoleBrowser implements AutoCloseable {
         }
     }
 
-    /** A window of its own, signed in if there is a token. */
+    /** Opens a separate window, signed in if a token is given. */
     View open(String token, Browser.NewContextOptions options) {
         BrowserContext context = browser.newContext(options);
         context.setDefaultTimeout(15_000);

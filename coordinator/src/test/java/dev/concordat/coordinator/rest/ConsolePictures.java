@@ -21,9 +21,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Makes the pictures of the documentation: three nodes, a bank that works, a clinic that is down and a ledger that cannot prove
- * what became of its part. {@code -Dconsole.pictures} names the directory, {@code -Dconsole.all-looks=true} adds dark ones and
- * those of a phone.
+ * Generates the screenshots for the documentation: three nodes, a working bank, a clinic that is down, and a ledger
+ * that cannot prove the outcome of its branch. {@code -Dconsole.pictures} names the directory, and {@code
+ * -Dconsole.all-looks=true} adds dark and phone variants.
  */
 @BesideTheLog
 @EnabledIfSystemProperty(named = "console.pictures", matches = ".+")
@@ -61,7 +61,7 @@ class ConsolePictures {
     private String stuck = "";
 
     @Test
-    void make() throws IOException, InterruptedException {
+    void generatesScreenshots() throws IOException, InterruptedException {
         String members =
                 "n1=127.0.0.1:%d,n2=127.0.0.1:%d,n3=127.0.0.1:%d".formatted(Ports.free(), Ports.free(), Ports.free());
         try (ConsoleBrowser browser = ConsoleBrowser.start();
@@ -90,7 +90,7 @@ class ConsolePictures {
         }
     }
 
-    /** Knows how far the others are. */
+    /** Returns the leader, which knows the replication progress of the other nodes. */
     private static RunningNode leader(RunningNode... nodes) {
         return Stream.of(nodes)
                 .filter(node -> {
@@ -112,7 +112,7 @@ class ConsolePictures {
                 "{\"url\":\"" + url + "\",\"ttl\":\"" + ttl + "\"}");
     }
 
-    /** Some traffic until it is interrupted, now more and now less. */
+    /** Generates varying traffic until interrupted. */
     private static void work(RunningNode node) {
         try (ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int turn = 0; !Thread.currentThread().isInterrupted(); turn++) {

@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.core.io.ClassPathResource;
 import org.webjars.WebJarVersionLocator;
 
-/** The console as a person meets it: in a browser, with a keyboard, on a phone, at night. */
+/** Tests the console in a browser, including keyboard use, a phone screen and dark mode. */
 @BesideTheLog
 class ConsoleTest {
 
@@ -93,7 +93,7 @@ class ConsoleTest {
         return id;
     }
 
-    /** What leads to each page, in an order in which somebody could follow it, and what stands above it then. */
+    /** The link to each page and the page's heading, in an order that a user can follow. */
     private static final Map<String, String> WAY = new LinkedHashMap<>();
 
     static {
@@ -113,7 +113,7 @@ class ConsoleTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"desk", "phone"})
-    void everyPageIsSoundAndSaysWhatIsStuck(String device) throws IOException {
+    void everyPageIsAccessibleAndShowsStuckTransactions(String device) throws IOException {
         try (View view = browser.open(OPERATOR, device(device))) {
             Page page = view.page();
             page.navigate(node.base() + "/console");
@@ -135,7 +135,7 @@ class ConsoleTest {
                 assertThat((Boolean) page.evaluate(OVERLAP))
                         .as("one above the other")
                         .isFalse();
-                // The canvas is axe's own.
+                // The canvas warning comes from axe itself.
                 assertThat(view.complaints().stream().filter(text -> !text.startsWith("Canvas2D")))
                         .as(look.toString())
                         .isEmpty();
@@ -168,12 +168,12 @@ class ConsoleTest {
         }
     }
 
-    /** Whether the name of the product and that of the node stand in each other's place. */
+    /** A script that checks whether the product name and the node name overlap. */
     private static final String OVERLAP = "() => { const [a, b] = ['.brand', '.node p']"
             + ".map(part => document.querySelector(part).getBoundingClientRect());"
             + " return a.left < b.right && b.left < a.right && a.top < b.bottom && b.top < a.bottom }";
 
-    /** What the rules of axe find wrong: names of rules with the elements. */
+    /** A script that returns axe's violations: rule names with the affected elements. */
     private static final String FINDINGS = "async () => (await axe.run({resultTypes: ['violations']})).violations"
             + ".map(found => found.id + ': ' + found.nodes.map(node => node.html).join(' | '))";
 
@@ -184,7 +184,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aStuckTransactionIsFoundUnderstoodAndEndedByKeyboardAlone() {
+    void stuckTransactionCanBeFoundAndResolvedByKeyboardAlone() {
         String id = commit("night run", "ledger");
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
@@ -216,7 +216,7 @@ class ConsoleTest {
     }
 
     @Test
-    void whatWasRecordedAgainstTheDecisionIsNotCalledCommittedEverywhere() {
+    void resolutionAgainstTheDecisionIsNotShownAsFullyCommitted() {
         String id = commit("partially applied", "ledger");
         await().atMost(Duration.ofSeconds(20)).until(() -> call("GET", "/v1/transactions/" + id, "")
                 .response()
@@ -239,14 +239,14 @@ class ConsoleTest {
         return new Page.GetByRoleOptions().setName(name);
     }
 
-    /** Goes there as people without a mouse do, and presses Enter. */
+    /** Moves the focus to the element by keyboard and presses Enter. */
     private static void press(Page page, String text) {
         assertThat(page.getByText(text).first()).isVisible();
         reach(page, text);
         page.keyboard().press("Enter");
     }
 
-    /** Goes on by Tab until what has the focus has this text, or is such an element. */
+    /** Presses Tab until the focused element has this text or is an element of this kind. */
     private static void reach(Page page, String wanted) {
         for (int step = 0; step < 60; step++) {
             page.keyboard().press("Tab");
@@ -261,7 +261,7 @@ class ConsoleTest {
     }
 
     @Test
-    void whatSomebodyPutIntoANameStaysText() {
+    void rendersMarkupInANameAsText() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             page.onDialog(dialog -> {
@@ -275,7 +275,7 @@ class ConsoleTest {
     }
 
     @Test
-    void whoHasNoTokenIsAskedAndWhoIsNoOperatorMayLook() {
+    void promptsForATokenAndGivesViewersReadOnlyAccess() {
         try (View view = browser.open("", device("desk"))) {
             Page page = view.page();
             page.navigate(node.base() + "/console/in-doubt");
@@ -296,7 +296,7 @@ class ConsoleTest {
                     List.of("/console/in-doubt", "/console/transactions/" + closing, "/console/cluster")) {
                 page.navigate(node.base() + address);
                 assertThat(page.getByText("you need an operator’s token")).isVisible();
-                // Whatever would be refused is not there.
+                // Actions that would be rejected are not shown.
                 assertThat(page.locator("main button:not(.link)")).hasCount(0);
             }
             assertThat(page.context().cookies()).isEmpty();
@@ -307,7 +307,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aTransactionLeadsToItsTrace() {
+    void transactionLinksToItsTrace() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             view.page().navigate(node.base() + "/console/transactions/" + closing);
 
@@ -316,7 +316,7 @@ class ConsoleTest {
         }
     }
 
-    /** The same page as with three nodes, whose answers are played. */
+    /** A stubbed response, so that the page renders as in a cluster of three nodes. */
     private static final String TWO_NODES = """
             {"node":"n1","leader":"n1","term":3,
              "members":[{"node":"n1","role":"leader","url":"http://127.0.0.1:8700"},
@@ -340,7 +340,7 @@ class ConsoleTest {
     }
 
     @Test
-    void leadershipIsHandedOverOnceThatIsAgreedTo() {
+    void transfersLeadershipAfterConfirmation() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             play(page, "**/v1/cluster", "application/json", TWO_NODES);
@@ -361,9 +361,9 @@ class ConsoleTest {
         }
     }
 
-    /** A node with a history, whose answers are played. */
+    /** Stubs the responses of a node with a history. */
     @Test
-    void theHistoryIsInTheSameListAndTellsWhatOperatorsDid() {
+    void historyAppearsInTheSameListAndShowsOperatorActions() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             keepHistory(page);
@@ -385,9 +385,9 @@ class ConsoleTest {
         }
     }
 
-    /** At night its database may be what is away. */
+    /** During an incident, the history database may be the component that is down. */
     @Test
-    void aHistoryThatDoesNotAnswerHidesNothingOfThePresent() {
+    void unavailableHistoryDoesNotHideCurrentTransactions() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();
             keepHistory(page);
@@ -400,7 +400,7 @@ class ConsoleTest {
         }
     }
 
-    /** As on a node that keeps a history. */
+    /** Stubs the responses of a node that keeps a history. */
     private static void keepHistory(Page page) {
         play(page, "**/console/live", "text/event-stream", """
                 event: viewer
@@ -422,9 +422,9 @@ class ConsoleTest {
                         new Route.FulfillOptions().setContentType(type).setBody(answer)));
     }
 
-    /** Where one list has a page more, nothing of the other is lost behind it. */
+    /** If one list has another page, paging loses no items of the other list. */
     @Test
-    void whatIsKnownAndWhatIsHistoryBecomeOneList() {
+    void mergesCurrentAndHistoricalTransactionsIntoOneList() {
         try (View view = browser.open(OPERATOR, device("desk"))) {
             view.page().navigate(node.base() + "/console/transactions");
 
@@ -440,7 +440,7 @@ class ConsoleTest {
         }
     }
 
-    /** Playwright keeps all tabs visible, as windows side by side are. */
+    /** Playwright keeps all tabs visible, like windows side by side. */
     @Test
     void twentyVisibleTabsAllShowLiveFigures() {
         try (View view = browser.open(OPERATOR, device("phone"))) {
@@ -494,7 +494,7 @@ class ConsoleTest {
     }
 
     @Test
-    void aNodeThatIsAwaySaysSoAndComesBack() throws IOException {
+    void showsThatTheNodeIsUnreachableAndReconnects() throws IOException {
         try (CutLine line = new CutLine(node.base());
                 View view = browser.open(OPERATOR, device("desk"))) {
             Page page = view.page();

@@ -10,7 +10,7 @@ import java.net.URI;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A way to a node that can be cut, with everything that goes over it, and mended. */
+/** A TCP relay to a node that can be cut, which drops all its connections, and restored. */
 final class CutLine implements AutoCloseable {
 
     private final ServerSocket door = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -62,7 +62,7 @@ final class CutLine implements AutoCloseable {
                 OutputStream out = to.getOutputStream()) {
             in.transferTo(out);
         } catch (IOException ended) {
-            // By one of the two ends, or cut.
+            // Closed by either end, or cut.
         } finally {
             open.remove(from);
             open.remove(to);

@@ -31,8 +31,8 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Whatever is sent, a node does not fail: it answers with what was asked for or with a problem that gives nothing of its
- * insides away, keeps nothing of what it refused, and goes on.
+ * Fuzzes the endpoints. For any request, a node returns the result or a problem that leaks no internals, stores nothing
+ * from a rejected request, and keeps running.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @BesideTheLog
@@ -40,7 +40,7 @@ class EndpointFuzzTest {
 
     private static final JsonMapper MAPPER = new JsonMapper();
 
-    /** Names of classes and lines of stack traces. */
+    /** Matches class names and stack trace lines. */
     private static final Pattern INSIDES = Pattern.compile(
             "\\b(java|javax|jakarta|org|com|dev|tools)\\.[a-z0-9.]+\\.[A-Z]|\\tat |Exception\\b|\\.java:");
 
@@ -64,7 +64,7 @@ class EndpointFuzzTest {
     }
 
     @Test
-    void everyOperationOfTheDescriptionIsFuzzed() {
+    void everyOpenApiOperationIsFuzzed() {
         List<String> described = new ArrayList<>();
         for (Map.Entry<String, JsonNode> path :
                 node.get("/v3/api-docs").json().path("paths").properties()) {
@@ -79,18 +79,18 @@ class EndpointFuzzTest {
                 .containsExactlyInAnyOrderElementsOf(described);
     }
 
-    /** Found by the test below: the sum of the creation and such a duration is no moment any more. */
+    /** Found by the fuzz test below: adding such a duration to the creation time overflows. */
     @Test
-    void aListMayBeAskedForWithAnyDuration() {
+    void listAcceptsAnyDuration() {
         assertThat(node.post("/v1/transactions", "{}").status()).isEqualTo(201);
 
         assertThat(node.get("/v1/transactions?olderThan=PT9223372036854775807S").status())
                 .isEqualTo(200);
     }
 
-    /** Found by the test below, by begins that were refused with 406 and stored all the same. */
+    /** Found by the fuzz test below: a begin that is rejected with 406 must not be stored. */
     @Test
-    void aCallWhoseAnswerIsNotAcceptableIsNotCarriedOut() {
+    void requestWithAnUnsupportedAcceptHeaderIsNotExecuted() {
         String commit = "/v1/transactions/" + node.newId() + "/commit";
         String body = "{\"branches\":[{\"branch\":\"1\",\"participant\":\"a\",\"vote\":\"prepared\"}]}";
         CoordinatorState before = node.log().applied();
@@ -106,9 +106,9 @@ class EndpointFuzzTest {
         assertThat(node.log().applied().table().byId()).isEqualTo(before.table().byId());
     }
 
-    /** Found by the test below; no HTTP client of Java sends such a query. */
+    /** Found by the fuzz test below. No Java HTTP client sends such a query. */
     @Test
-    void aQueryThatIsNotEncodedRightIsRefused() throws IOException {
+    void rejectsABadlyEncodedQuery() throws IOException {
         RawHttp http = new RawHttp(URI.create(node.base()).getPort());
 
         for (String query : List.of("limit=%zz", "status&status=%zz")) {
@@ -122,7 +122,7 @@ class EndpointFuzzTest {
         }
     }
 
-    /** Found by the test below, now and then: the node has answered and closed before all of it is sent. */
+    /** Found intermittently by the fuzz test below: the node responds and closes before the whole body is sent. */
     @Test
     @EnabledOnOs(value = OS.LINUX, disabledReason = "others may drop what had come before a connection was reset")
     void aBodyWithoutALengthIsNotWaitedFor() throws IOException {
@@ -147,7 +147,7 @@ class EndpointFuzzTest {
     }
 
     @Test
-    void aNodeSurvivesWhateverIsSent() {
+    void nodeSurvivesFuzzedRequests() {
         RawHttp http = new RawHttp(URI.create(node.base()).getPort());
         List<TransactionId> known = new ArrayList<>();
         Map<Integer, Integer> statuses = new HashMap<>();
@@ -189,7 +189,7 @@ class EndpointFuzzTest {
         assertThat(problem.path("status").asInt()).isEqualTo(answer.status());
     }
 
-    /** Deliveries and deadlines go on meanwhile, but they add neither transactions, nor branches, nor instances. */
+    /** Deliveries and deadlines continue meanwhile, but they add no transactions, branches or instances. */
     private static void checkNothingStored(CoordinatorState before, CoordinatorState after) {
         assertThat(before.table().byId().keySet())
                 .containsAll(after.table().byId().keySet());

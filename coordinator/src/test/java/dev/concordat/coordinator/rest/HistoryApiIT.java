@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a caller sees of the history of a node, also while its database is away. */
+/** Tests a node's history API, including while the history database is down. */
 @BesideTheLog
 @Timeout(300)
 class HistoryApiIT {
@@ -41,7 +41,7 @@ class HistoryApiIT {
     }
 
     @Test
-    void whatIsForgottenIsFoundByTheLinkOfTheAnswer() {
+    void responseForAForgottenTransactionLinksToItsHistory() {
         try (LocalPostgres server = LocalPostgres.start()) {
             Database database = server.createDatabase();
             server.stop();
@@ -64,9 +64,9 @@ class HistoryApiIT {
         }
     }
 
-    /** Stopped in order, a node cuts its log: what is only there is gone. */
+    /** A graceful shutdown truncates the log, so data stored only in the log is lost. */
     @Test
-    void whatOperatorsDidWhileItsDatabaseWasAwayIsWrittenAfterARestart() {
+    void operatorActionsDuringADatabaseOutageAreWrittenAfterARestart() {
         try (LocalPostgres server = LocalPostgres.start()) {
             Database database = server.createDatabase();
             server.stop();
@@ -109,7 +109,7 @@ class HistoryApiIT {
         assertThat(node.get("/actuator/prometheus").response().body()).contains("concordat_history_lag");
     }
 
-    /** Of the cluster, which no transaction remembers. */
+    /** Checks the actions on the cluster, which are recorded in no transaction. */
     private static void showsWhatOperatorsDid(RunningNode node) {
         handOver(node);
         awaitHandOver(node);

@@ -34,8 +34,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * No commit notices what becomes of the history's database, and afterwards everything is there once. With
- * {@code -Dhistory.transactions=100000} a campaign, in which the disk of the database is really full (Linux, root).
+ * Tests that failures of the history database affect no commit, and that every transaction is stored once afterwards.
+ * {@code -Dhistory.transactions=100000} makes it a chaos run, in which the database's disk really fills up (Linux,
+ * root).
  */
 @BesideTheLog
 @Timeout(1_800)
@@ -63,7 +64,7 @@ class HistoryLoadIT {
             create trigger no_space before insert on history_transaction for each statement execute function full_disk()
             """;
 
-    /** Something that may fail in any way that a test can. */
+    /** An action that may throw any exception. */
     private interface Step {
         void run() throws Exception;
     }
@@ -104,7 +105,7 @@ class HistoryLoadIT {
     private final Set<String> committed = ConcurrentHashMap.newKeySet();
 
     @Test
-    void noCommitNoticesAndNothingIsMissing() throws Exception {
+    void historyFailuresAffectNoCommitAndLoseNoTransaction() throws Exception {
         try (LocalPostgres server = LocalPostgres.start();
                 SmallParticipant bank = new SmallParticipant("done", "");
                 Site site = start(server.createDatabase(), bank)) {
@@ -117,7 +118,7 @@ class HistoryLoadIT {
 
     @Test
     @EnabledIfSystemProperty(named = "history.transactions", matches = "\\d{5,}")
-    void aDiskThatIsReallyFullIsNoDifferent() throws Exception {
+    void fullHistoryDiskAffectsNoCommitAndLosesNoTransaction() throws Exception {
         try (TestDisk disk = TestDisk.inMemory(2_000)) {
             PostgresSite place = new PostgresSite(
                     List.of(),
@@ -133,7 +134,7 @@ class HistoryLoadIT {
                 during(NONE, () -> {}, site, () -> {});
                 during("disk full", () -> fill(ballast), site, () -> {
                     Files.delete(ballast);
-                    // It gives up where it cannot even write that it failed.
+                    // The database server exits if it cannot even write that it failed.
                     if (!server.isAlive()) {
                         server.restart();
                     }
@@ -154,7 +155,7 @@ class HistoryLoadIT {
         return new Site(database, node);
     }
 
-    /** Commits while something is wrong, and once that is over compares all that was ever committed. */
+    /** Commits during a fault, and afterwards compares the history with all transactions committed so far. */
     private void during(String trouble, Step begin, Site site, Step end) throws Exception {
         begin.run();
         long begun = System.nanoTime();
@@ -183,14 +184,14 @@ class HistoryLoadIT {
     }
 
     /**
-     * Beside a whole build a few commits may wait for a processor as long as for a slow statement. If commits waited for the
-     * history, all clients would do so at once, and that is more than one commit of a hundred.
+     * During a full build, a few commits may wait as long for a CPU as for a slow statement. If commits waited for the
+     * history, all clients would wait at the same time, which affects more than 1% of the commits.
      */
     private static Duration slowest(List<Duration> sorted) {
         return IS_CAMPAIGN ? sorted.getLast() : sorted.get(sorted.size() * 99 / 100 - 1);
     }
 
-    /** By several clients, each as fast as it gets answers; how long each commit took, the slowest last. */
+    /** Commits from several clients without pauses, and returns the latencies in ascending order. */
     private List<Duration> commitMany(RunningNode node, int many) throws Exception {
         List<Duration> times = new ArrayList<>();
         try (ExecutorService clients = Executors.newFixedThreadPool(CLIENTS)) {
@@ -218,7 +219,7 @@ class HistoryLoadIT {
         return time;
     }
 
-    /** Seconds for which the history lags behind, as it is shown to operators. */
+    /** Returns the history's lag in seconds, as shown to operators. */
     private static double lag(RunningNode node) {
         return node.get("/actuator/prometheus")
                 .response()
@@ -230,7 +231,7 @@ class HistoryLoadIT {
                 .orElseThrow();
     }
 
-    /** All that the history shows, page by page, none of it twice. */
+    /** Returns all transactions in the history, page by page, and asserts that none appears twice. */
     private static Set<String> found(RunningNode node) {
         Set<String> found = new HashSet<>();
         String next = "";
@@ -244,7 +245,7 @@ class HistoryLoadIT {
         return found;
     }
 
-    /** Until nothing more fits. */
+    /** Writes until the disk is full. */
     private static void fill(Path ballast) throws IOException {
         byte[] block = new byte[1 << 20];
         try (OutputStream out = Files.newOutputStream(ballast)) {

@@ -16,7 +16,9 @@ import java.util.random.RandomGenerator;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Requests to every endpoint, nearly right: each part is changed now and then, several at once too. */
+/**
+ * Generates almost valid requests for every endpoint. Each part is occasionally mutated, sometimes several together.
+ */
 final class HostileRequests {
 
     private static final Pattern FOREIGN_URL =
@@ -27,10 +29,10 @@ final class HostileRequests {
             "{\"branch\":\"2.1\",\"participant\":\"bank-b\",\"callback\":\"" + ClosedPort.URL + "/\"}";
     private static final String BRANCHES = "[" + BRANCH + "," + ASKED + "]";
 
-    /** An endpoint of the description, with a body that it takes. */
+    /** An OpenAPI operation, with a valid body. */
     record Operation(String method, String path, @Nullable String body) {}
 
-    /** Members and leaders are only asked for in vain: a test must not take its node apart. */
+    /** Membership and leadership requests are built to fail, because the test must not dismantle its node. */
     static final List<Operation> OPERATIONS = List.of(
             new Operation("POST", "/v1/transactions", "{\"name\":\"n\",\"timeout\":\"PT30S\"}"),
             new Operation("GET", "/v1/transactions", null),
@@ -141,13 +143,20 @@ final class HostileRequests {
     private final RandomGenerator random;
     private final List<TransactionId> known;
 
-    /** @param known identifiers that earlier requests used */
+    /**
+     * Creates a generator.
+     *
+     * @param known identifiers that earlier requests used
+     */
     HostileRequests(RandomGenerator random, List<TransactionId> known) {
         this.random = random;
         this.known = known;
     }
 
-    /** The bytes of one request. Draws again if a mutation made a URL that does not lead to this test's own port. */
+    /**
+     * Returns the bytes of one request. Generates another if a mutation made a URL that does not lead to this test's
+     * own port.
+     */
     byte[] next() {
         byte[] request = draw();
         while (FOREIGN_URL

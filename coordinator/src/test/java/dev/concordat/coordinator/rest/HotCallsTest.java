@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is asked most often is answered without Spring MVC, and as Spring MVC would answer it. */
+/** Tests that the most frequent requests bypass Spring MVC and get the same responses as through it. */
 @BesideTheLog
 class HotCallsTest {
 
@@ -32,10 +32,14 @@ class HotCallsTest {
     private static final String READ_ONLY = "{\"branch\":\"2\",\"participant\":\"bank-b\",\"vote\":\"read-only\"}";
     private static final String BY_DECISION = "{\"await\":\"decision\",\"branches\":[" + PREPARED + "]}";
 
-    /** Says the same as the usual type, in a form that goes to the controller. */
+    /** Equivalent to the usual content type, but spelled so that the request goes through Spring MVC. */
     private static final String UNUSUAL = "application/json;charset=utf-8";
 
-    /** @param before path and body of what is asked first; empty for nothing */
+    /**
+     * A request to compare on both paths.
+     *
+     * @param before path and body of a preceding request; empty for none
+     */
     record Call(String what, String path, String body, String token, List<String> before) {
 
         Answer by(String type) {
@@ -157,11 +161,11 @@ class HotCallsTest {
 
     @ParameterizedTest
     @MethodSource("calls")
-    void bothWaysGiveTheSameAnswer(Call call) {
+    void fastPathAndSpringMvcReturnTheSameResponse(Call call) {
         assertThat(shown(call.by("application/json"))).isEqualTo(shown(call.by(UNUSUAL)));
     }
 
-    /** All that a caller gets, but for names, times and what was tried meanwhile, which differ between transactions. */
+    /** Returns the whole response except names, times and delivery attempts, which differ between transactions. */
     private static String shown(Answer answer) {
         return (answer.status() + " " + headers(answer.response().headers()) + "\n"
                         + answer.response().body())

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** What operators can do to the members, over HTTP. */
+/** Tests the operator's HTTP API for cluster membership. */
 @BesideTheLog
 class MembersApiTest {
 
@@ -53,7 +53,7 @@ class MembersApiTest {
                             .slug())
                     .isEqualTo("membership-conflict");
 
-            // The leader itself, asked of itself: it hands over first.
+            // A leader that is requested to remove itself transfers leadership first.
             Answer removed = n1.send("DELETE", "/v1/cluster/members/n2?reason=its%20disk%20is%20old", null);
             assertThat(removed.status()).as(removed.response().body()).isEqualTo(200);
             assertThat(member(removed, "n2").isMissingNode()).isTrue();

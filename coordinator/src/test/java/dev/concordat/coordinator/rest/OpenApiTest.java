@@ -11,8 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * {@code docs/api/openapi.yaml} is what a node serves; {@code -Dopenapi.write} writes it anew. In which order the schemas come
- * depends on the order in which the JVM lists methods.
+ * Checks that {@code docs/api/openapi.yaml} matches the description that a node serves; {@code -Dopenapi.write}
+ * regenerates it. The order of the schemas depends on the order in which the JVM lists methods.
  */
 @BesideTheLog
 class OpenApiTest {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** An operator with nothing but a shell, at a node that runs. */
+/** Tests the operator's commands against a running node. */
 class OperatorShellTest {
 
     private static final JsonMapper JSON = new JsonMapper();
@@ -47,7 +47,7 @@ class OperatorShellTest {
         node.close();
     }
 
-    /** How a command ended. */
+    /** The exit code and output of a command. */
     private record Ended(int code, String out, String err) {
 
         JsonNode json() {
@@ -72,7 +72,7 @@ class OperatorShellTest {
         return run(Map.of("CONCORDAT_TOKEN", "0perator"), words);
     }
 
-    /** A participant that answers every commit alike. */
+    /** A participant that returns the same result for every commit. */
     private static final class Bank implements AutoCloseable {
 
         private final HttpServer server;
@@ -134,7 +134,7 @@ class OperatorShellTest {
     }
 
     @Test
-    void aStuckTransactionIsFoundUnderstoodAndEnded() throws IOException {
+    void stuckTransactionCanBeFoundDiagnosedAndResolved() throws IOException {
         try (Bank bank = new Bank("north", "hazard")) {
             String transaction = bank.commit();
             awaitState(transaction, "hazard");
@@ -169,7 +169,7 @@ class OperatorShellTest {
     }
 
     @Test
-    void aParticipantThatIsGoneIsNamedByTheDoctor() throws IOException {
+    void doctorCommandNamesAParticipantThatIsDown() throws IOException {
         Bank bank = new Bank("south", "done");
         node.send("DELETE", "/v1/participants/south/instances/1", null);
         bank.close();
@@ -238,7 +238,7 @@ class OperatorShellTest {
     }
 
     @Test
-    void whoIsNoOperatorIsToldWhatItTakes() {
+    void errorForANonOperatorExplainsTheRequiredAccess() {
         TransactionId id = node.newId();
         node.post("/v1/transactions/" + id + "/abort", "{}");
 
@@ -249,7 +249,7 @@ class OperatorShellTest {
     }
 
     @Test
-    void aBackupIsKeptWhenItIsWholeAndReplacesNothingUnasked() throws IOException {
+    void backupKeepsOnlyCompleteFilesAndOverwritesOnlyWithForce() throws IOException {
         Path file = directory.resolve("saved");
 
         assertThat(run("backup", "--to=" + file).code()).isZero();
@@ -280,7 +280,7 @@ class OperatorShellTest {
     }
 
     @Test
-    void whatNobodyKnowsIsSaidForAnOperator() {
+    void explainsUnknownTransactionsAndStatusesToTheOperator() {
         assertThat(run("show", node.newId().value()).err()).contains("No coordinator knows the transaction");
         assertThat(run("show", node.idAt(1_600_000_000_000L).value()).err()).contains("no longer known", " audit ");
         assertThat(run("list", "--status=comitted").err().lines())

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What a browser on this machine sends to a node without tokens when a page of another site makes it, byte by byte. */
+/** Sends a node without tokens the exact bytes that a local browser sends on behalf of another site's page. */
 @BesideTheLog
 class OtherSitesTest {
 
@@ -62,7 +62,7 @@ class OtherSitesTest {
 
     @ParameterizedTest
     @MethodSource("fromOtherSites")
-    void nothingIsDone(Sent sent) throws IOException {
+    void crossSiteRequestHasNoEffect(Sent sent) throws IOException {
         String id = node.newId().value();
 
         assertThat(status(sent.method(), "/v1/transactions/" + id + sent.path(), sent.headers()))

@@ -24,14 +24,14 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node that has too much to do says so quickly, before anything is decided, and hangs up on nobody. */
+/** Tests that an overloaded node rejects requests quickly, before any decision, and closes no connection. */
 @BesideTheLog
 class OverloadTest {
 
     private static final String BEGIN = "{\"timeout\":\"PT10S\"}";
 
     @Test
-    void whoeverIsRefusedKeepsTheConnectionAndIsServedLater(@TempDir Path directory) throws IOException {
+    void rejectedClientKeepsItsConnectionAndIsServedLater(@TempDir Path directory) throws IOException {
         try (RunningNode node = RunningNode.start(directory);
                 KeptConnection connection = new KeptConnection(node.port())) {
             assertThat(connection.post("/v1/transactions", BEGIN)).isEqualTo(201);
@@ -59,9 +59,9 @@ class OverloadTest {
         }
     }
 
-    /** Otherwise they make some thousand calls in each second, even on a slow machine. */
+    /** Unthrottled, these clients make thousands of calls per second, even on a slow machine. */
     @Test
-    void whoComesBackAtOnceIsHeardInHisTurn(@TempDir Path directory) throws Exception {
+    void throttlesClientsThatIgnoreRetryAfter(@TempDir Path directory) throws Exception {
         try (RunningNode node = RunningNode.start(directory);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {
             fill(node.workload());
@@ -80,9 +80,9 @@ class OverloadTest {
         }
     }
 
-    /** A process that is stopped between head and body, say, with its connection open. */
+    /** For example, a process that is suspended between headers and body, with its connection open. */
     @Test
-    void whoStopsHalfWayTakesNobodysPlace(@TempDir Path directory) throws IOException {
+    void stalledRequestHoldsNoPermit(@TempDir Path directory) throws IOException {
         String head = "POST /v1/commits HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Type: application/json\r\n";
         try (RunningNode node = RunningNode.start(directory);
                 Socket one = new Socket(InetAddress.getLoopbackAddress(), node.port());
@@ -91,7 +91,7 @@ class OverloadTest {
             one.getOutputStream().write((head + "Transfer-Encoding: chunked\r\n\r\n").getBytes(US_ASCII));
             other.getOutputStream().write((head + "Content-Length: 65000\r\n\r\n{").getBytes(US_ASCII));
 
-            // Until both are surely read; no place is missing all the time.
+            // Wait until both requests have certainly been read. No permit may be missing at any time.
             Awaitility.await().during(Duration.ofMillis(500)).until(() -> {
                 int entered = fill(node.workload());
                 node.workload().leave(entered);
@@ -101,9 +101,9 @@ class OverloadTest {
         }
     }
 
-    /** As clients in other languages may ask for votes in a group. */
+    /** Clients in other languages may request votes in a grouped commit. */
     @Test
-    void aGroupThatWaitsForVotesKeepsNoPlace(@TempDir Path directory) throws Exception {
+    void groupWaitingForVotesHoldsNoPermit(@TempDir Path directory) throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         CountDownLatch over = new CountDownLatch(1);
         Supplier<String> slow = () -> {

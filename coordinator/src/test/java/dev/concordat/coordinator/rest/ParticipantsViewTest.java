@@ -17,7 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What the log says of a participant, so that every node says the same. */
+/** Tests the view of a participant, which is derived from the log so that it is the same on every node. */
 class ParticipantsViewTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");
@@ -39,7 +39,7 @@ class ParticipantsViewTest {
     }
 
     @Test
-    void anAbortIsOwedUntilTheParticipantHasAcknowledgedIt() {
+    void abortIsPendingUntilTheParticipantAcknowledgesIt() {
         abort(1, Vote.PREPARED);
         abort(2, Vote.PREPARED);
         assertThat(bank().inDoubt()).isEqualTo(2);
@@ -50,7 +50,7 @@ class ParticipantsViewTest {
     }
 
     @Test
-    void itsCircuitIsOpenFromTheReportOfTheOutageToItsEnd() {
+    void circuitIsOpenFromTheOutageReportUntilTheOutageEnds() {
         apply(new Command.Register(BANK, "a", "http://localhost:1", Duration.ofSeconds(15)));
         assertThat(bank().circuit()).isEqualTo("closed");
 

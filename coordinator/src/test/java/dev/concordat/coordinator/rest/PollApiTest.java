@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Delivery by polling on three nodes, as an instance in any language uses it. */
+/** Tests delivery by polling on three nodes, as an instance in any language uses it. */
 @BesideTheLog
 class PollApiTest {
 

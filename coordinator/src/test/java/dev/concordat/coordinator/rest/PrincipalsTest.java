@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
-/** Who may do what to whose transaction, over HTTP. */
+/** Tests over HTTP which principal may act on which transaction. */
 @BesideTheLog
 class PrincipalsTest {
 
@@ -66,7 +66,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void onlyWhoBeganItDecidesAndReadsIt() {
+    void onlyTheOwnerDecidesAndReadsATransaction() {
         String transaction = begun("shop");
 
         for (String other : List.of("rival", "bank-a", "bank-b", "bob", "anyone")) {
@@ -83,7 +83,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void theFirstToCommitACarriedListOwnsIt() {
+    void firstPrincipalToCommitABranchListOwnsTheTransaction() {
         String transaction = "/v1/transactions/" + node.newId();
 
         assertThat(as("shop", "POST", transaction + "/commit", LIST).status()).isEqualTo(200);
@@ -93,7 +93,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void anOperatorDecidesForOthersAndLeavesWord() {
+    void operatorDecidesAnotherPrincipalsTransactionAndIsRecorded() {
         String transaction = begun("shop");
         Queue<Command.OfOperator> acts = node.operators();
 
@@ -107,7 +107,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void aParticipantSpeaksForItselfOnly() {
+    void participantActsOnlyUnderItsOwnName() {
         String lease = "{\"url\":\"" + ClosedPort.URL + "\"}";
         assertThat(as("bank-b", "PUT", "/v1/participants/bank-b/instances/i1", lease)
                         .status())
@@ -132,7 +132,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void aParticipantAsksAboutItself() {
+    void participantInquiresOnlyAboutItsOwnBranches() {
         String id = node.newId().value();
         assertThat(as("shop", "POST", "/v1/transactions/" + id + "/commit", LIST)
                         .status())
@@ -156,7 +156,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void aParticipantJoinsWithABranchOfItsOwn() {
+    void participantEnlistsItsOwnBranch() {
         String branches = begun("shop") + "/branches";
 
         assertThat(as("bank-b", "POST", branches, "{\"branch\":\"1\",\"participant\":\"bank-b\"}")
@@ -174,7 +174,7 @@ class PrincipalsTest {
     }
 
     @Test
-    void aNewTokenCountsWithoutARestart() throws IOException {
+    void newTokenTakesEffectWithoutARestart() throws IOException {
         Path tokens = directory.resolve("tokens");
         assertThat(as("carol", "GET", "/v1/cluster", null).status()).isEqualTo(401);
 

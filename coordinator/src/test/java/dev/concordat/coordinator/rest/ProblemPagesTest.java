@@ -10,7 +10,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The type of a problem can be opened, by anybody; services of an older build still get what they know. */
+/**
+ * Tests that a problem's type URL opens without authentication, and that older starters still get the type they know.
+ */
 @BesideTheLog
 class ProblemPagesTest {
 
@@ -48,7 +50,7 @@ class ProblemPagesTest {
     }
 
     @Test
-    void aStarterFromBeforeGetsTheTypeThatItKnows() {
+    void olderStarterGetsTheProblemTypeThatItKnows() {
         String[] headers = {
             "User-Agent", "Java-http-client/21.0.4", "Accept", "application/json, application/problem+json"
         };

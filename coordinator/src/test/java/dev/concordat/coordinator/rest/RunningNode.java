@@ -40,12 +40,12 @@ import org.springframework.web.context.support.ServletRequestHandledEvent;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A coordinator on a free port with a log of its own, called by HTTP like any client would. */
+/** A coordinator on a free port with its own log, which tests call over HTTP like any client. */
 final class RunningNode implements AutoCloseable {
 
     private static final JsonMapper MAPPER = new JsonMapper();
 
-    /** The starter is on the test class path for the simulation; a coordinator is no participant. */
+    /** The starter is on the test class path for the simulation, but a coordinator is not a participant. */
     private static final String STARTER =
             ImportCandidates.load(AutoConfiguration.class, RunningNode.class.getClassLoader()).getCandidates().stream()
                     .filter(name -> name.startsWith("dev.concordat.participant."))
@@ -63,7 +63,7 @@ final class RunningNode implements AutoCloseable {
         context.addApplicationListener((ServletRequestHandledEvent event) -> handled.incrementAndGet());
     }
 
-    /** How many requests have come to Spring MVC. */
+    /** Returns how many requests have reached Spring MVC. */
     int handledByControllers() {
         return handled.get();
     }
@@ -74,7 +74,7 @@ final class RunningNode implements AutoCloseable {
         return node;
     }
 
-    /** A node that answers, but may not be ready. */
+    /** Starts a node that responds but may not be ready. */
     static RunningNode startUnready(Path directory, String... arguments) {
         List<String> all = new ArrayList<>(List.of(
                 "--server.port=0", "--concordat.data-dir=" + directory, "--spring.autoconfigure.exclude=" + STARTER));
@@ -98,7 +98,7 @@ final class RunningNode implements AutoCloseable {
                 .until(() -> get("/actuator/health/readiness").status() == status);
     }
 
-    /** An answer: its status, its body as JSON where there is one, and all of it. */
+    /** A response: its status, its JSON body if there is one, and the raw response. */
     record Answer(int status, JsonNode json, HttpResponse<String> response) {
 
         String text(String field) {
@@ -114,7 +114,7 @@ final class RunningNode implements AutoCloseable {
         return context.getBean(ReplicatedLog.class);
     }
 
-    /** What operators do from now on, in the order of the log. */
+    /** Collects operator commands from now on, in log order. */
     Queue<Command.OfOperator> operators() {
         Queue<Command.OfOperator> acts = new ConcurrentLinkedQueue<>();
         context.getBean(AppliedFeed.class).subscribe(new AppliedListener() {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a node shows to those who watch it: Prometheus and the flight recorder. */
+/** Tests the data that a node exposes to Prometheus and the flight recorder. */
 @BesideTheLog
 class ScrapeTest {
 
@@ -49,7 +49,7 @@ class ScrapeTest {
     }
 
     @Test
-    void everyMetricOfRulesAndDashboardIsThere() throws IOException {
+    void exposesEveryMetricThatRulesAndDashboardUse() throws IOException {
         commit("{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"read-only\"}");
         String scrape = node.get("/actuator/prometheus").response().body();
         Set<String> shown = new TreeSet<>(scrape.lines()
@@ -79,7 +79,7 @@ class ScrapeTest {
                     "/v1/transactions/" + node.newId() + "/commit",
                     "{\"branches\":[{\"branch\":\"1\",\"participant\":\"bank-a\",\"vote\":\"prepared\",\"callback\":"
                             + "\"http://" + address + "\"}],\"await\":\"decision\"}");
-            // Each look writes and reads a whole file, which may hold events of Java's own and of other tests' nodes.
+            // Each poll writes and reads a whole file, which may contain events of the JVM and of other tests' nodes.
             await().atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofMillis(500))
                     .untilAsserted(() -> {

@@ -20,11 +20,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
-/** Each role against each call that the description of the API has. */
+/** Tests every role against every OpenAPI operation. */
 @BesideTheLog
 class SecurityMatrixTest {
 
-    /** Who may make a call, by its name in the description: client, participant, viewer; an operator may always. */
+    /** The roles allowed for each OpenAPI operation: client, participant or viewer. An operator is always allowed. */
     private static final Map<String, String> ALLOWED = Map.ofEntries(
             Map.entry("begin", "c--"),
             Map.entry("get", "c-v"),
@@ -53,7 +53,9 @@ class SecurityMatrixTest {
 
     private static final String SHARED = "shared-token-1";
 
-    /** Who calls. The token of each is made of its name; a participant's name is {@code participant}. */
+    /**
+     * The kinds of caller. Each token is derived from the caller's name; a participant's name is {@code participant}.
+     */
     enum Who {
         CLIENT("c"),
         PARTICIPANT("p"),
@@ -141,7 +143,7 @@ class SecurityMatrixTest {
 
     @ParameterizedTest
     @EnumSource
-    void theRoleDecides(Who who) {
+    void roleDeterminesAccess(Who who) {
         Map<String, String> wrong = new TreeMap<>();
         for (Call call : calls) {
             Answer answer = node.send(call.method(), call.target(who), null, who.shows());
@@ -165,7 +167,7 @@ class SecurityMatrixTest {
                 "Basic token-of-operator-1234",
                 "token-of-operator-1234"
             })
-    void nobodyElseIsLetIn(String authorization) {
+    void rejectsMissingOrUnknownCredentials(String authorization) {
         String[] headers = authorization.isEmpty() ? new String[0] : new String[] {"Authorization", authorization};
         List<Call> all = new ArrayList<>(calls);
         all.add(new Call("", "GET", "/v1/nothing"));
@@ -182,7 +184,7 @@ class SecurityMatrixTest {
     }
 
     @Test
-    void aSharedTokenDoesAllThatNeedsNoOperator() {
+    void sharedTokenAllowsEveryNonOperatorCall() {
         for (Call call : calls) {
             Answer answer = node.send(
                     call.method(),
@@ -197,7 +199,7 @@ class SecurityMatrixTest {
         }
     }
 
-    /** Each is a snapshot to some reader of addresses; a client may take none. */
+    /** Some URL parser reads each of these as the snapshot endpoint, which a client may not call. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -216,13 +218,13 @@ class SecurityMatrixTest {
                 "/console/%2e%2e%2fv1/cluster/snapshots",
                 "/console%2f..%2fv1/cluster/snapshots"
             })
-    void noSpellingOfAnAddressLeadsPastTheGuards(String path) {
+    void noSpellingOfAUrlBypassesAuthorization(String path) {
         assertThat(node.send("POST", path, null).status()).isBetween(400, 405);
         assertThat(node.send("POST", path, null, Who.CLIENT.shows()).status()).isBetween(400, 405);
     }
 
     @Test
-    void clientsDoNotWatchTheConsole() {
+    void clientRoleCannotViewTheConsole() {
         assertThat(node.get("/console/live", Who.CLIENT.shows()).slug()).isEqualTo("forbidden");
     }
 

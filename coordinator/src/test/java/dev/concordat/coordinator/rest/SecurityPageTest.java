@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Blocks of {@code docs/security.md} do what the page says, copied as they stand. */
+/** Runs the code blocks of {@code docs/security.md} verbatim and checks that they behave as documented. */
 @BesideTheLog
 class SecurityPageTest {
 
@@ -30,7 +30,7 @@ class SecurityPageTest {
     Path directory = Path.of("");
 
     @Test
-    void eachCallGetsTheStatusThatStandsBesideIt() throws Exception {
+    void eachCallReturnsTheDocumentedStatus() throws Exception {
         assumeTrue(Stream.of("bash", "curl", "awk", "openssl").allMatch(SecurityPageTest::isInstalled), "needs curl");
         List<String> blocks = BLOCK.matcher(Files.readString(PAGE))
                 .results()
@@ -74,7 +74,7 @@ class SecurityPageTest {
         }
     }
 
-    /** The one that begins so. */
+    /** Returns the block that starts with the given text. */
     private static String block(String page, String beginning) {
         int begin = page.indexOf("\n" + beginning);
         assertThat(begin).as(beginning).isPositive();

@@ -9,24 +9,24 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What HTTP carries of an answer, by the same rules as the controllers; for those who ask without a server between.
+ * The HTTP form of a reply, mapped by the same rules as in the controllers, for callers that bypass the server.
  *
- * @param status of HTTP
- * @param type of the problem; empty if it is none
- * @param phase status of the transaction; empty if it is a problem or about none
- * @param reason why it is aborted; empty if that is not said
- * @param detail of the problem
+ * @param status the HTTP status
+ * @param type the problem type; empty if this is not a problem
+ * @param phase the transaction's status; empty for a problem or a response without a transaction
+ * @param reason the abort reason; empty if none is given
+ * @param detail the problem's detail
  */
 public record ServedAnswer(int status, String type, String phase, String reason, String detail) {
 
     private static final int OK = 200;
 
-    /** To a request for a commit. */
+    /** Returns the response to a commit request. */
     public static ServedAnswer ofCommit(Reply reply) {
         return served(() -> TransactionController.committed(reply));
     }
 
-    /** To anything else that the core replies to. */
+    /** Returns the response for any other reply of the state machine. */
     public static ServedAnswer of(Reply reply) {
         return served(() -> switch (reply) {
             case Reply.Accepted accepted -> accepted.transaction();
@@ -37,7 +37,10 @@ public record ServedAnswer(int status, String type, String phase, String reason,
         });
     }
 
-    /** To a request about a transaction whose time lies too far ahead of a node's clock; null if it is let in. */
+    /**
+     * Returns the rejection of a transaction whose time is too far ahead of the node's clock, or null if it is
+     * accepted.
+     */
     public static @Nullable ServedAnswer atTheDoor(InstantSource clock, TransactionId id) {
         ServedAnswer answer = served(() -> {
             ServedProblem.checkTime(clock, id);
@@ -46,14 +49,14 @@ public record ServedAnswer(int status, String type, String phase, String reason,
         return answer.status() == OK ? null : answer;
     }
 
-    /** To a request that ended in this. */
+    /** Returns the response to a request that failed with this exception. */
     public static ServedAnswer of(RuntimeException failure) {
         return served(() -> {
             throw failure;
         });
     }
 
-    /** A success that is about no transaction. */
+    /** Returns a success response without a transaction. */
     public static ServedAnswer ok() {
         return served(() -> null);
     }

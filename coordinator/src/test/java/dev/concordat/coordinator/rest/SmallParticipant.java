@@ -14,7 +14,7 @@ import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A participant that gives the same answer to every branch it is asked about. */
+/** A participant that returns the same result for every branch. */
 public final class SmallParticipant implements AutoCloseable {
 
     private static final JsonMapper MAPPER = new JsonMapper();
@@ -27,7 +27,11 @@ public final class SmallParticipant implements AutoCloseable {
         this(() -> result, detail);
     }
 
-    /** @param result found out for each branch, on the thread of the call */
+    /**
+     * Starts the participant.
+     *
+     * @param result evaluated for each branch, on the thread of the call
+     */
     SmallParticipant(Supplier<String> result, String detail) throws IOException {
         this.result = result;
         this.detail = detail;

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import javax.imageio.ImageIO;
 
-/** Writes a screenshot with the 256 colours that it has most of: a third of the bytes, and nobody sees the difference. */
+/**
+ * Writes a screenshot with its 256 most frequent colours, which takes a third of the bytes with no visible difference.
+ */
 final class SmallPng {
 
     private static final int COLOURS = 256;
@@ -45,7 +47,7 @@ final class SmallPng {
         ImageIO.write(small, "png", file.toFile());
     }
 
-    /** The most frequent ones, without those that look like one of them: a small word in red must stay red. */
+    /** Returns the most frequent colours without near duplicates, so that a small red word stays red. */
     private static int[] palette(Map<Integer, Integer> counts) {
         List<Integer> chosen = new ArrayList<>();
         counts.entrySet().stream()

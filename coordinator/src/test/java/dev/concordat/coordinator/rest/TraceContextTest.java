@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The trace of whoever asks for a decision goes with it, by way of the log, to the participants. */
+/** Tests that the trace context of a commit or abort request is propagated through the log to the participants. */
 @BesideTheLog
 class TraceContextTest {
 
@@ -64,7 +64,7 @@ class TraceContextTest {
         CALLS.clear();
     }
 
-    /** The console links there. */
+    /** The console links to this trace. */
     @Test
     void theViewNamesTheTrace() {
         ask("commit", ",\"vote\":\"prepared\"", TRACE);
@@ -93,21 +93,21 @@ class TraceContextTest {
     }
 
     @Test
-    void itReachesTheVotingRoundAndTheCommit() {
+    void traceReachesTheVotingRoundAndTheCommit() {
         assertThat(ask("commit", "", TRACE)).isEqualTo("committed");
 
         assertThat(CALLS).containsExactly("/prepare " + TRACE, "/commit " + TRACE);
     }
 
     @Test
-    void itReachesTheAbort() {
+    void traceReachesTheAbort() {
         ask("abort", "", TRACE);
 
         await().untilAsserted(() -> assertThat(CALLS).containsExactly("/abort " + TRACE));
     }
 
     @Test
-    void whatIsNoTraceIsLeftOutAndHarmsNothing() {
+    void ignoresAnInvalidTraceContext() {
         assertThat(ask("commit", ",\"vote\":\"prepared\"", "00-x\u00e9" + "0".repeat(500)))
                 .isEqualTo("committed");
 

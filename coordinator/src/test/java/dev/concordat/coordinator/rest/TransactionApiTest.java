@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-/** The tables of contract.md 2, row by row. */
+/** Tests the tables of contract.md 2, row by row. */
 @BesideTheLog
 class TransactionApiTest {
 
@@ -59,7 +59,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void beginAnswersWithLocationAndDeadline() {
+    void beginReturnsLocationAndDeadline() {
         Answer answer = node.post("/v1/transactions", "{\"name\":\"transfer\",\"timeout\":\"PT5M\"}");
         assertThat(answer.status()).isEqualTo(201);
         assertThat(answer.response().headers().firstValue("Location"))
@@ -85,7 +85,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void enlistAnswersCreatedOnceAndThenOk() {
+    void enlistReturnsCreatedOnceAndThenOk() {
         TransactionId id = begun();
         String silent = "{\"branch\":\"1\",\"participant\":\"bank-a\"}";
         Answer first = node.post(at(id) + "/branches", silent);
@@ -103,7 +103,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void aBranchMayNameTheInstanceThatHoldsItAndKeepsToIt() {
+    void branchMayNameItsHoldingInstanceButNotChangeIt() {
         TransactionId id = begun();
         String held = "{\"branch\":\"1\",\"participant\":\"clinic\",\"instance\":\"clinic-1:8080\"}";
         await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(
@@ -163,7 +163,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void commitOfACarriedListDecidesWithoutBegin() {
+    void commitWithABranchListDecidesWithoutBegin() {
         TransactionId id = node.newId();
         Answer answer = node.post(at(id) + "/commit", BY_DECISION);
         assertThat(answer.status()).isEqualTo(200);
@@ -177,7 +177,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void commitOfReadOnlyBranchesIsCommittedAtOnce() {
+    void commitOfReadOnlyBranchesCompletesImmediately() {
         Answer answer = node.post(at(node.newId()) + "/commit", "{\"branches\":[" + READ_ONLY + "]}");
         assertThat(answer.status()).isEqualTo(200);
         assertThat(answer.text("status")).isEqualTo("committed");
@@ -215,7 +215,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void aParticipantOutOfReachMakesTheCommitAnAbort() {
+    void unreachableParticipantTurnsTheCommitIntoAnAbort() {
         TransactionId id = begun();
         node.post(at(id) + "/branches", "{\"branch\":\"1\",\"participant\":\"nowhere\"}");
         Answer answer = node.post(at(id) + "/commit", "{\"timeout\":\"PT3S\"}");
@@ -298,7 +298,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void leasesAreGivenListedAndGivenBack() {
+    void leasesAreGrantedListedAndReleased() {
         String path = "/v1/participants/bank-z/instances/host-1:8711";
         Answer lease = node.put(path, "{\"url\":\"" + ClosedPort.URL + "/callbacks\",\"ttl\":\"PT30S\"}");
         assertThat(lease.status()).isEqualTo(200);
@@ -322,7 +322,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void anOperatorRetriesAndGivesUp() {
+    void operatorRetriesAndThenResolvesABranch() {
         TransactionId id = node.newId();
         node.post(at(id) + "/commit", BY_DECISION);
         assertThat(node.send("POST", at(id) + "/retry", null).text("status")).isEqualTo("committing");
@@ -339,7 +339,7 @@ class TransactionApiTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void theLogNamesTheReasonThatStandsAndNotThatOfWhoCameLater(CapturedOutput output) {
+    void repeatedResolveKeepsAndLogsOnlyTheFirstReason(CapturedOutput output) {
         TransactionId id = node.newId();
         node.post(at(id) + "/commit", BY_DECISION);
         String resolve = at(id) + "/branches/1/resolve";
@@ -374,7 +374,7 @@ class TransactionApiTest {
     }
 
     @Test
-    void otherFormsThanJsonAreRefused() {
+    void rejectsMediaTypesOtherThanJson() {
         refused(
                 node.send("POST", "/v1/transactions", "{}", "Content-Type", "text/plain"),
                 415,

@@ -47,9 +47,9 @@ class ViewsTest {
         assertThat(shown(-60_000)).isEqualTo(NOW.instant());
     }
 
-    /** What is left of one that was finished half an hour ago. */
+    /** A summary is all that remains of a transaction that finished half an hour ago. */
     @Test
-    void aSummaryTellsWhatWasDecidedAndWhenItWasComplete() {
+    void summaryShowsTheDecisionAndTheCompletionTime() {
         BranchSpec branch = new BranchSpec(BRANCH, new ParticipantName("bank"), null, Vote.PREPARED);
         CoordinatorState state = CoordinatorState.empty();
         for (Command command : List.of(

@@ -26,7 +26,7 @@ class AdmissionLimiterTest {
     }
 
     @Test
-    void soManyCallsGetIn() {
+    void admitsCallsUpToTheLimit() {
         assertThat(enterAll()).isEqualTo(AdmissionLimiter.MOST_WORKED_ON);
 
         workload.leave();
@@ -34,7 +34,7 @@ class AdmissionLimiterTest {
     }
 
     @Test
-    void itIsKnownWhetherSomebodyIsAlone() {
+    void reportsWhetherAtMostOneCallIsActive() {
         assertThat(workload.isOneCallAtMost()).isTrue();
         workload.enter();
         assertThat(workload.isOneCallAtMost()).isTrue();
@@ -44,9 +44,9 @@ class AdmissionLimiterTest {
         assertThat(workload.isOneCallAtMost()).isTrue();
     }
 
-    /** Of a group, which has fewer places than commits. */
+    /** This applies to a commit in a group, which holds fewer permits than it has commits. */
     @Test
-    void whoWaitsWithoutAPlaceOfHisOwnLetsNobodyIn() {
+    void waitingCallWithoutItsOwnPermitReleasesNone() {
         enterAll();
 
         int entered = workload.alsoWorkOn(() -> workload.whileWaiting(this::enterAll));
@@ -58,7 +58,7 @@ class AdmissionLimiterTest {
     }
 
     @Test
-    void whoWaitsForParticipantsLetsAnotherOneIn() {
+    void callWaitingForParticipantsReleasesItsPermit() {
         enterAll();
 
         assertThat(workload.whileWaiting(this::enterAll)).isEqualTo(1);
@@ -69,9 +69,9 @@ class AdmissionLimiterTest {
         assertThat(workload.enter()).isTrue();
     }
 
-    /** As a group does, and each of its commits in it. */
+    /** A group waits, and so does each commit within it. */
     @Test
-    void whoWaitsWhileHeWaitsGivesHisPlacesBackOnce() {
+    void nestedWaitReleasesPermitsOnlyOnce() {
         workload.enter(AdmissionLimiter.MOST_OF_ONE);
 
         int entered = workload.whileWaiting(() -> workload.whileWaiting(this::enterAll));
@@ -80,14 +80,14 @@ class AdmissionLimiterTest {
     }
 
     @Test
-    void notMoreThanSoManyWaitBesideThoseThatWork() {
+    void limitsWaitingCallsInAdditionToActiveOnes() {
         assertThat(waitingInEachOther(0)).isEqualTo(AdmissionLimiter.MOST_WORKED_ON + AdmissionLimiter.MOST_WAITING);
         assertThat(enterAll()).isEqualTo(AdmissionLimiter.MOST_WORKED_ON);
     }
 
-    /** What is over within a moment refuses nobody. */
+    /** A short burst causes no rejections. */
     @Test
-    void aBurstWaitsAtTheDoor() {
+    void queuesAShortBurst() {
         AdmissionLimiter patient = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
         for (int i = 0; i < AdmissionLimiter.MOST_WORKED_ON; i++) {
             assertThat(patient.enter()).isTrue();
@@ -100,9 +100,9 @@ class AdmissionLimiterTest {
         assertThat(next.orTimeout(1, TimeUnit.MINUTES).join()).isTrue();
     }
 
-    /** Each that waits has its buffers: 1,500 of them left a small heap no room for any work. */
+    /** Each queued request holds its buffers: 1,500 of them leave a small heap no memory for any work. */
     @Test
-    void aCrowdAtTheDoorIsRefusedAtOnce() {
+    void rejectsImmediatelyWhenTheQueueIsFull() {
         AdmissionLimiter patient = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
         for (int i = 0; i < AdmissionLimiter.MOST_WORKED_ON; i++) {
             assertThat(patient.enter()).isTrue();
@@ -120,9 +120,12 @@ class AdmissionLimiterTest {
         assertThat(crowd.stream().filter(CompletableFuture::join)).hasSize(AdmissionLimiter.MOST_AT_THE_DOOR);
     }
 
-    /** Offered ten times its capacity in groups, a node let each that it served wait for a quarter of a second. */
+    /**
+     * Otherwise, at ten times its capacity in grouped commits, a node delays every served request by a quarter of a
+     * second.
+     */
     @Test
-    void afterARefusalNoMoreWorkWaitsThanIsInside() {
+    void queuesNoMoreWorkThanIsActiveAfterARejection() {
         AdmissionLimiter full = new AdmissionLimiter(Duration.ofMinutes(1), nanos::get);
         assertThat(waitingOf(full, 1, AdmissionLimiter.MOST_AT_THE_DOOR + 1))
                 .isEqualTo(AdmissionLimiter.MOST_AT_THE_DOOR);
@@ -135,7 +138,10 @@ class AdmissionLimiterTest {
                 .isEqualTo(10);
     }
 
-    /** How many of so many calls wait while all places are taken. They are served afterwards, and all is as before. */
+    /**
+     * Returns how many of the calls queue while all permits are taken. They are served afterwards, which restores the
+     * initial state.
+     */
     private static int waitingOf(AdmissionLimiter workload, int placesOfEach, int count) {
         assertThat(workload.enter(AdmissionLimiter.MOST_WORKED_ON)).isTrue();
         List<Thread> callers = new ArrayList<>();
@@ -156,7 +162,7 @@ class AdmissionLimiterTest {
         return waiting;
     }
 
-    /** Each call that gets in waits, and the next one comes meanwhile. */
+    /** Nests calls: each admitted call waits, and the next one arrives meanwhile. */
     private int waitingInEachOther(int before) {
         if (!workload.enter()) {
             return before;

@@ -31,7 +31,7 @@ class AppliedFeedTest {
     };
 
     @Test
-    void aListenerThatComesAfterTheElectionIsToldOfIt() {
+    void listenerAddedAfterTheElectionIsNotified() {
         feed.leading(3);
         feed.subscribe(listener);
 
@@ -39,7 +39,7 @@ class AppliedFeedTest {
     }
 
     @Test
-    void aListenerThatComesAfterLeadershipWasLostIsToldNothing() {
+    void listenerAddedAfterLeadershipWasLostIsNotNotified() {
         feed.leading(3);
         feed.notLeading();
         feed.subscribe(listener);
@@ -48,7 +48,7 @@ class AppliedFeedTest {
     }
 
     @Test
-    void everythingIsPassedOnInOrder() {
+    void forwardsAllEventsInOrder() {
         feed.subscribe(listener);
         feed.leading(1);
         feed.applied(7, List.of(), CoordinatorState.empty());

@@ -62,7 +62,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void askingAgainGivesTheSameAnswer() {
+        void repeatedCommitReturnsTheSameReply() {
             Reply first = fixture.commit(id, branch("1", Vote.PREPARED));
             Reply second = fixture.commit(id, branch("1", Vote.PREPARED));
 
@@ -74,7 +74,7 @@ class CommitFlowTest {
     class WithVotesMissing {
 
         @Test
-        void onlyTheSilentBranchesAreAsked() {
+        void requestsOnlyTheMissingVotes() {
             Reply reply = fixture.commit(id, branch("1", Vote.PREPARED), branch("2", null));
 
             assertThat(decided(reply).decision()).isEqualTo(Decision.COMMIT);
@@ -84,7 +84,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void anEnlistedBranchIsAskedToo() {
+        void requestsTheVoteOfAnEnlistedBranchToo() {
             TransactionId begun = begin(Duration.ofMinutes(1));
             fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
 
@@ -95,7 +95,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aBranchEnlistedDuringTheRoundIsAskedInAnother() {
+        void branchEnlistedDuringTheRoundVotesInAnotherRound() {
             TransactionId begun = begin(Duration.ofMinutes(1));
             fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
             fixture.voting.during = () -> fixture.coordinator.enlist(begun, branch("2", null), Requester.NOBODY);
@@ -108,7 +108,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aRefusalAbortsAndTheRefusingBranchIsNotTold() {
+        void refusalAbortsWithoutADeliveryToTheRefusingBranch() {
             TreeMap<BranchId, Vote> votes = new TreeMap<>();
             votes.put(new BranchId("2"), Vote.REFUSED);
             fixture.voting.next = new RoundResult.Failed(AbortReason.VOTE_REFUSED, "no", votes);
@@ -123,7 +123,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aRoundThatFailsAfterAnotherCommittedAnswersCommit() {
+        void failedRoundReturnsCommitIfAnotherRequestCommitted() {
             fixture.voting.next = new RoundResult.Failed(AbortReason.PARTICIPANT_UNREACHABLE, "gone", new TreeMap<>());
             fixture.voting.during = () -> fixture.commit(id, branch("1", Vote.PREPARED));
 
@@ -146,7 +146,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aRoundIsBoundByTheDeadlineAndBlamedOnIt() {
+        void deadlineLimitsTheRoundAndBecomesTheAbortReason() {
             TransactionId begun = begin(Duration.ofSeconds(2));
             fixture.coordinator.enlist(begun, branch("1", null), Requester.NOBODY);
             fixture.voting.next = new RoundResult.Failed(AbortReason.PREPARE_TIMEOUT, "slow", new TreeMap<>());
@@ -159,7 +159,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aDecidedTransactionIsNotAskedAgain() {
+        void decidedTransactionGetsNoFurtherVotingRound() {
             fixture.commit(id, branch("1", null));
 
             Reply again = fixture.commit(id, branch("1", null));
@@ -179,7 +179,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aForgottenTransactionIsSaidToBeForgotten() {
+        void forgottenTransactionIsReportedAsForgotten() {
             TransactionId old = fixture.idMadeAt(RuntimeFixture.NOW.minus(Duration.ofHours(2)));
 
             assertThat(rejection(fixture.commit(old))).isInstanceOf(Rejection.OutcomeForgotten.class);
@@ -199,7 +199,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void anEntryAppliedUnseenIsProposedAgainAndAnswersTheSame() {
+        void entryAppliedWithoutAReplyIsProposedAgainWithTheSameResult() {
             fixture.log.next(FakeLog.Fate.APPLIED_AND_INDETERMINATE);
 
             assertThat(decided(fixture.commit(id, branch("1", Vote.PREPARED))).decision())
@@ -216,7 +216,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aRefusalAfterAnAttemptLeftOpenIsStillOpen() {
+        void rejectionAfterAnIndeterminateAttemptIsIndeterminate() {
             fixture.log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
             LogAccess impatient = new LogAccess(fixture.log, oneLostThenRefused(), RuntimeFixture.SHORT);
 
@@ -234,7 +234,10 @@ class CommitFlowTest {
         }
     }
 
-    /** So that nobody else has to wait for what takes long. */
+    /**
+     * Tests commits begun in a group. Slow steps are deferred to {@code end()}, so that other commits do not wait for
+     * them.
+     */
     @Nested
     class BegunBesideOthers {
 
@@ -244,7 +247,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void oneWithAllVotesIsOverWithItsEntry() {
+        void commitWithAllVotesCompletesWithItsEntry() {
             PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
             Reply soon = Objects.requireNonNull(begun.soon());
 
@@ -254,7 +257,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void votesAreAskedForInTheEnd() {
+        void defersTheVotingRoundToEnd() {
             TransactionId silent = CommitFlowTest.this.begin(Duration.ofMinutes(1));
             fixture.coordinator.enlist(silent, branch("1", null), Requester.NOBODY);
             PendingCall<Reply> begun = begin(silent, branch("2", Vote.PREPARED));
@@ -265,16 +268,16 @@ class CommitFlowTest {
         }
 
         @Test
-        void aStateIsReadInTheEnd() {
+        void defersTheStateReadToEnd() {
             PendingCall<Reply> begun = begin(id, branch("1", Vote.READ_ONLY));
 
             assertThat(begun.soon()).isNull();
             assertThat(decided(begun.end()).status()).isEqualTo(Status.COMMITTED);
         }
 
-        /** The first attempt may be in the log: what refuses the next one does not change that (R6). */
+        /** The first attempt may be in the log, and a rejection of the next attempt does not change that (R6). */
         @Test
-        void whatItsEntryLeftOpenStaysOpenInTheEnd() {
+        void indeterminateFirstEntryStaysIndeterminateInEnd() {
             fixture.log.next(FakeLog.Fate.LOST_AND_INDETERMINATE);
             PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
 
@@ -284,7 +287,7 @@ class CommitFlowTest {
         }
 
         @Test
-        void aLeaderIsWaitedForInTheEnd() {
+        void defersTheWaitForALeaderToEnd() {
             fixture.log.stepDown();
             PendingCall<Reply> begun = begin(id, branch("1", Vote.PREPARED));
 
@@ -294,7 +297,7 @@ class CommitFlowTest {
     }
 
     @Test
-    void completionIsWaitedForAndSeen() {
+    void awaitsAndReportsCompletion() {
         Reply decision = fixture.commit(id, branch("1", Vote.PREPARED));
         fixture.access.apply(new Command.Acknowledge(id, new BranchId("1")));
 
@@ -307,7 +310,7 @@ class CommitFlowTest {
 
     @Test
     @Timeout(20)
-    void anAbortIsAnsweredAtOnceWhoeverHasToBeTold() {
+    void abortReturnsWithoutWaitingForDeliveries() {
         fixture.coordinator.abort(id, null, List.of(branch("1", Vote.PREPARED)), Requester.NOBODY);
 
         Reply reply = fixture.coordinator.commit(

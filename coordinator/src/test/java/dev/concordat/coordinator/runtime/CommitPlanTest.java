@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 
-/** Which step follows what; that the steps are carried out so has {@link CommitFlowTest}. */
+/** Tests the sequence of steps of a commit. {@link CommitFlowTest} covers their execution. */
 class CommitPlanTest {
 
     private static final long NOW = 1_750_000_000_000L;
@@ -61,14 +61,14 @@ class CommitPlanTest {
     class Proposing {
 
         @Test
-        void aListThatCarriesAllVotesIsAppliedAtOnce() {
+        void listWithAllVotesIsProposedImmediately() {
             BranchSpec[] list = {branch("1", Vote.PREPARED), branch("2", Vote.READ_ONLY)};
 
             assertThat(commitment(list).start()).isEqualTo(commit(list));
         }
 
         @Test
-        void aListThatLacksAVoteOrHasNothingToCommitIsRehearsed() {
+        void listWithAMissingVoteOrNothingToCommitGetsADryRun() {
             assertThat(commitment(branch("1", Vote.PREPARED), branch("2", null)).start())
                     .isEqualTo(new Step.Read());
             assertThat(commitment(branch("1", Vote.READ_ONLY)).start()).isEqualTo(new Step.Read());
@@ -76,7 +76,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void whatARehearsalWouldChangeIsAppliedAndNotAnsweredFromIt() {
+        void proposesTheCommandIfTheDryRunChangesTheState() {
             CommitPlan commitment = commitment();
             commitment.start();
             CoordinatorState voted = state(begin(Duration.ofMinutes(1)), enlist(branch("1", Vote.PREPARED)));
@@ -85,7 +85,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void whatStandsIsAnsweredFromARehearsal() {
+        void returnsAnExistingDecisionFromTheDryRun() {
             CommitPlan commitment = commitment();
             commitment.start();
             CoordinatorState decided = state(new Command.DecideCommit(ID, List.of(branch("1", Vote.PREPARED))));
@@ -94,7 +94,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void aConflictWithTheCallersOwnWordsIsTheAnswer() {
+        void returnsAConflictWithTheCallersOwnList() {
             CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
             commitment.start();
 
@@ -102,7 +102,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void aConflictWithVotesOfARoundLeavesTheCallersOwnWordsAndNothingElse() {
+        void conflictWithCollectedVotesFallsBackToTheCallersList() {
             CommitPlan commitment = asked(branch("1", null));
             assertThat(commitment.voted(unanimous("1"))).isEqualTo(commit(branch("1", Vote.PREPARED)));
 
@@ -126,7 +126,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void aRoundThatFailedIsAnAbortInItsWords() {
+        void failedRoundAbortsWithTheRoundsReason() {
             CommitPlan commitment = asked(branch("1", null));
 
             assertThat(commitment.voted(failed(AbortReason.PARTICIPANT_UNREACHABLE)))
@@ -134,7 +134,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void anAbortThatConflictsIsRepeatedInTheCallersOwnWordsOnce() {
+        void conflictingAbortIsRetriedOnceWithTheCallersList() {
             CommitPlan commitment = asked(branch("1", null));
             commitment.voted(failed(AbortReason.VOTE_REFUSED));
 
@@ -147,7 +147,7 @@ class CommitPlanTest {
     class WithoutSpace {
 
         @Test
-        void whatMayStandAlreadyIsLookedUp() {
+        void looksUpAPossiblyExistingDecision() {
             CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
             commitment.start();
 
@@ -157,7 +157,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void whatDoesNotStandIsRefused() {
+        void rejectsTheCommitIfNoDecisionExists() {
             CommitPlan commitment = commitment(branch("1", Vote.PREPARED));
             commitment.start();
             commitment.refusedForSpace(full);
@@ -167,7 +167,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void whatWasRehearsedAlreadyIsNotLookedUpAgain() {
+        void skipsTheLookupAfterADryRun() {
             CommitPlan commitment = commitment();
             commitment.start();
             commitment.read(state(begin(Duration.ofMinutes(1)), enlist(branch("1", Vote.PREPARED))), NOW);
@@ -201,7 +201,7 @@ class CommitPlanTest {
     class Within {
 
         @Test
-        void theBoundIsTheCallersFromWhenItBegan() {
+        void callersTimeoutCountsFromTheStartOfTheCommit() {
             CommitPlan commitment = asked(branch("1", null));
 
             assertThat(commitment.within(CoordinatorState.empty(), NOW, NANOS + 1_000_000_000))
@@ -211,7 +211,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void aDeadlineThatComesFirstIsTheBoundAndTheReason() {
+        void earlierDeadlineIsTheTimeoutAndTheAbortReason() {
             CommitPlan commitment = asked(branch("1", null));
 
             assertThat(commitment.within(state(begin(VOTING.minusMillis(1))), NOW, NANOS))
@@ -221,7 +221,7 @@ class CommitPlanTest {
         }
 
         @Test
-        void aDeadlineThatComesAtTheSameMomentIsNotTheReason() {
+        void deadlineEqualToTheTimeoutIsNotTheAbortReason() {
             CommitPlan commitment = asked(branch("1", null));
 
             assertThat(commitment.within(state(begin(VOTING)), NOW, NANOS)).isEqualTo(VOTING);
@@ -230,7 +230,7 @@ class CommitPlanTest {
         }
     }
 
-    /** Whose branches are to be asked for their votes. */
+    /** Returns a plan whose next step is to request the votes of its branches. */
     private static CommitPlan asked(BranchSpec... branches) {
         CommitPlan commitment = commitment(branches);
         commitment.start();

@@ -31,14 +31,14 @@ class CompletionWatchTest {
     }
 
     @Test
-    void withoutTimeWhatIsGivenIsTheAnswer() {
+    void zeroTimeoutReturnsTheGivenTransaction() {
         complete();
 
         assertThat(fixture.completions.await(committing, Duration.ZERO)).isSameAs(committing);
     }
 
     @Test
-    void whatIsCompletedNeedsNoWaitingThoughItIsForgotten() {
+    void completedTransactionNeedsNoWaitEvenIfForgotten() {
         complete();
         Decided completed = fixture.completions.await(committing, LONG);
         CompletionWatch elsewhere = new CompletionWatch(CoordinatorState::empty);
@@ -48,7 +48,7 @@ class CompletionWatchTest {
     }
 
     @Test
-    void aCompletionMeanwhileEndsTheWaiting() {
+    void completionEndsTheWait() {
         AtomicReference<Decided> answer = new AtomicReference<>();
         Thread waiting = Thread.ofVirtual().start(() -> answer.set(fixture.completions.await(committing, LONG)));
         await().until(() -> waiting.getState() == Thread.State.TIMED_WAITING);
@@ -59,14 +59,14 @@ class CompletionWatchTest {
     }
 
     @Test
-    void whoeverAsksAnotherNodeMayBeWaitingToo() {
+    void callersOnOtherNodesCountAsWaiting() {
         assertThat(new CompletionWatch(CoordinatorState::empty).isAwaited()).isFalse();
         assertThat(new CompletionWatch(CoordinatorState::empty, () -> true).isAwaited())
                 .isTrue();
     }
 
     @Test
-    void whenTheTimeIsOverItIsAnsweredAsItStandsThen() {
+    void timeoutReturnsTheCurrentState() {
         fixture.access.apply(new Command.ReportHazard(id, new BranchId("1"), "why"));
 
         Decided answer = fixture.completions.await(committing, Duration.ofMillis(10));
@@ -75,7 +75,7 @@ class CompletionWatchTest {
     }
 
     @Test
-    void whoIsInterruptedIsAnsweredAndStaysInterrupted() {
+    void interruptEndsTheWaitAndKeepsTheInterruptFlag() {
         Thread.currentThread().interrupt();
 
         assertThat(fixture.completions.await(committing, LONG)).isEqualTo(committing);

@@ -51,7 +51,7 @@ class CoordinatorTest {
         }
 
         @Test
-        void nothingNewIsTaken() {
+        void rejectsNewTransactions() {
             TransactionId other = fixture.id();
             CommitOrder order =
                     new CommitOrder(other, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
@@ -65,7 +65,7 @@ class CoordinatorTest {
         }
 
         @Test
-        void whatHasBegunIsBroughtToItsEnd() {
+        void stillDecidesBegunTransactions() {
             CommitOrder order =
                     new CommitOrder(first, List.of(branch("1", Vote.PREPARED)), Duration.ofSeconds(1), Duration.ZERO);
 
@@ -77,7 +77,7 @@ class CoordinatorTest {
         }
 
         @Test
-        void whereMemoryIsShortOnlyWhatIsKnownIsTaken() {
+        void lowMemoryRejectsBeginButDecidesKnownTransactions() {
             vitals.heap(new NodeVitals.Heap(1, 2, true));
             coordinator.abort(first, null, List.of(), Requester.NOBODY);
 
@@ -90,7 +90,7 @@ class CoordinatorTest {
         }
 
         @Test
-        void whereMemoryIsShortLocksAreFreedUntilHalfOfTheReserveIsUsed() {
+        void lowMemoryAcceptsUnknownAbortsUntilHalfTheReserveIsUsed() {
             coordinator.abort(first, null, List.of(), Requester.NOBODY);
             vitals.heap(new NodeVitals.Heap(50, 100, true));
 
@@ -104,7 +104,7 @@ class CoordinatorTest {
         }
 
         @Test
-        void whatHasEndedLeavesRoom() {
+        void finishedTransactionFreesCapacity() {
             coordinator.abort(first, null, List.of(), Requester.NOBODY);
 
             assertThat(coordinator.begin(null, Duration.ofMinutes(1), Requester.NOBODY))
@@ -119,7 +119,7 @@ class CoordinatorTest {
         private final TransactionId unknown = fixture.idMadeAt(NOW);
 
         @Test
-        void anUnknownOneIsForgottenOnlyWhenItIsOlderThanAnyCanGet() {
+        void unknownTransactionIsForgottenOnlyPastTheMaximumLifetime() {
             long oldest = NOW.plus(LIFETIME).toEpochMilli();
 
             assertThat(rejection(Coordinator.found(CoordinatorState.empty(), unknown, oldest)))
@@ -129,7 +129,7 @@ class CoordinatorTest {
         }
 
         @Test
-        void aKnownOneIsShownAsItStands() {
+        void returnsAKnownTransactionUnchanged() {
             fixture.commit(unknown, branch("1", Vote.PREPARED));
 
             assertThat(fixture.coordinator.find(unknown)).isInstanceOfSatisfying(Reply.Accepted.class, shown -> {
@@ -140,7 +140,7 @@ class CoordinatorTest {
     }
 
     @Test
-    void aCommitThatIsAskedForAgainSaysThatItChangedNothing() {
+    void repeatedCommitReportsNoChange() {
         TransactionId id = fixture.id();
         fixture.commit(id, branch("1", Vote.PREPARED));
 
@@ -151,7 +151,7 @@ class CoordinatorTest {
 
     @Test
     @Timeout(60)
-    void aCommitWaitsForItsBranchesAsLongAsItIsToldTo() {
+    void commitWaitsForItsBranchesUpToTheRequestedTimeout() {
         TransactionId id = fixture.id();
         AtomicReference<Reply> answer = new AtomicReference<>();
         CommitOrder order =

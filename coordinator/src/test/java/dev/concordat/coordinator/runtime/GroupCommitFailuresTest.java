@@ -20,13 +20,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the callers of a group are told when its entry fails; how groups form has {@link GroupCommitTest}. */
+/**
+ * Tests the results that a group's callers receive when its entry fails. {@link GroupCommitTest} covers how groups
+ * form.
+ */
 class GroupCommitFailuresTest {
 
     private static final Command COMMAND = new Command.AdvanceTime();
 
     @Test
-    void aSingleCommandThatIsTooLargeIsNotHalvedAnyMore() {
+    void singleOversizedCommandFailsWithoutSplitting() {
         EndingLog log = new EndingLog(refused(Reason.TOO_LARGE));
 
         assertThatThrownBy(() -> new GroupCommit(log, Runnable::run, () -> false)
@@ -37,7 +40,7 @@ class GroupCommitFailuresTest {
     }
 
     @Test
-    void whatFinishesEarlierWorkAndIsRefusedByItselfIsToldSo() {
+    void finishingCommandRejectedOnItsOwnFailsWithoutARetry() {
         EndingLog log = new EndingLog(refused(Reason.NO_SPACE));
 
         assertThatThrownBy(() -> new GroupCommit(log, Runnable::run, () -> false)
@@ -47,9 +50,9 @@ class GroupCommitFailuresTest {
         assertThat(log.appends).hasValue(1);
     }
 
-    /** Whoever waits has no clock of his own. */
+    /** Waiting callers have no timeout of their own. */
     @Test
-    void aLogThatNeverAnswersLeavesItOpen() {
+    void unresponsiveLogYieldsAnIndeterminateOutcome() {
         EndingLog log = new EndingLog(new CompletableFuture<>());
         GroupCommit impatient = new GroupCommit(log, Runnable::run, () -> false, Runnable::run, Duration.ofMillis(20));
 
@@ -60,7 +63,7 @@ class GroupCommitFailuresTest {
     }
 
     @Test
-    void whoHasNoReplyAmongThoseOfTheLogIsNotKeptWaiting() {
+    void missingReplyFailsTheCallerInsteadOfBlockingIt() {
         EndingLog log = new EndingLog(CompletableFuture.completedFuture(List.of()));
 
         assertThatThrownBy(() -> new GroupCommit(log, Runnable::run, () -> false)
@@ -71,7 +74,7 @@ class GroupCommitFailuresTest {
 
     @ParameterizedTest
     @EnumSource(Reason.class)
-    void aRefusalKeepsItsMeaningWhoeverWrapsIt(Reason reason) {
+    void wrappedRejectionKeepsItsMeaning(Reason reason) {
         Class<? extends RuntimeException> expected =
                 switch (reason) {
                     case OVERLOADED -> OverloadedException.class;
@@ -87,7 +90,7 @@ class GroupCommitFailuresTest {
     }
 
     @Test
-    void whateverElseItWasIsLeftOpen() {
+    void anyOtherFailureIsIndeterminate() {
         LogIndeterminateException open = new LogIndeterminateException("lost", null);
         IllegalStateException unknown = new IllegalStateException("broken");
 
@@ -105,7 +108,7 @@ class GroupCommitFailuresTest {
         return CompletableFuture.failedFuture(new LogRefusedException(reason, "why"));
     }
 
-    /** Ends every append at once, and always so. */
+    /** A log that completes every append immediately with the same result. */
     private static final class EndingLog implements ReplicatedLog {
 
         private final CompletableFuture<List<Reply>> end;

@@ -31,14 +31,14 @@ class GroupCommitTest {
     private final GroupCommit commits = new GroupCommit(log, Runnable::run, () -> false);
 
     @Test
-    void aCommandThatFindsTheLogIdleGoesOutAtOnce() {
+    void appendsImmediatelyWhenTheLogIsIdle() {
         var unused = commits.submit(new Command.AdvanceTime());
 
         assertThat(log.groupSizes()).containsExactly(1);
     }
 
     @Test
-    void aLogThatThrowsAnErrorEachTimeNeitherKeepsItsCallersNorTheirPlaces() {
+    void repeatedLogErrorsReleaseCallersAndTheirCapacity() {
         log.broken = new OutOfMemoryError("a test's");
         List<CompletableFuture<Reply>> failed = submit(3 * GroupCommit.MAX_ENTRIES_UNDER_WAY);
         assertThat(failed).allSatisfy(answer -> assertThat(answer).isCompletedExceptionally());
@@ -51,7 +51,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void commandsThatComeMeanwhileShareAnEntry() {
+    void commandsSubmittedDuringAnAppendShareAnEntry() {
         List<CompletableFuture<Reply>> answers = submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + 100);
 
         log.finishFirst();
@@ -61,9 +61,9 @@ class GroupCommitTest {
         assertThat(answers).allSatisfy(answer -> assertThat(answer).isCompleted());
     }
 
-    /** A request with several, or a call back that ended several branches. */
+    /** For example, a request with several commits, or a callback that finished several branches. */
     @Test
-    void commandsThatComeAtTheSameMomentShareTheFirstEntry() {
+    void simultaneousCommandsShareTheFirstEntry() {
         List<Runnable> ready = new ArrayList<>();
         GroupCommit gathering = new GroupCommit(log, ready::add, () -> false);
 
@@ -80,7 +80,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whoIsAloneDoesNotWaitForThoseWhoAreReadyToRun() {
+    void soleCallerDoesNotYieldToRunnableThreads() {
         List<Runnable> ready = new ArrayList<>();
         AtomicBoolean alone = new AtomicBoolean();
         GroupCommit gathering = new GroupCommit(log, ready::add, alone::get);
@@ -102,7 +102,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatNobodyWaitsForGoesWithTheNextEntry() {
+    void unawaitedCommandJoinsTheNextEntry() {
         List<Runnable> later = new ArrayList<>();
         GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
@@ -118,7 +118,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void orWithoutOneWhenItHasWaitedForLongEnough() {
+    void unawaitedCommandGetsItsOwnEntryAfterADelay() {
         List<Runnable> later = new ArrayList<>();
         GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
 
@@ -134,9 +134,12 @@ class GroupCommitTest {
         assertThat(log.groupSizes()).containsExactly(1, 1);
     }
 
-    /** The acknowledgements of one commit come while the next one is flushed: a caller without pauses made 1.7 entries for each. */
+    /**
+     * The acknowledgements of one commit arrive while the next is flushed. Without this rule, a caller that never
+     * pauses causes 1.7 entries per commit.
+     */
     @Test
-    void theEndOfAnotherEntryIsNoReasonForOneOfItsOwn() {
+    void completionOfAnotherEntryDoesNotFlushUnawaitedCommands() {
         List<Runnable> later = new ArrayList<>();
         GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
         var commit = patient.submit(new Command.AdvanceTime());
@@ -152,7 +155,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatHasWaitedForLongEnoughWhileTheLogWasBusyGoesWhenItIsNot() {
+    void overdueCommandIsAppendedOnceTheLogIsIdle() {
         List<Runnable> later = new ArrayList<>();
         GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, later::add, Duration.ofMinutes(1));
         for (int i = 0; i < GroupCommit.MAX_ENTRIES_UNDER_WAY; i++) {
@@ -167,7 +170,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatFillsAnEntryWaitsForNobody() {
+    void fullGroupIsAppendedWithoutDelay() {
         GroupCommit patient = new GroupCommit(log, Runnable::run, () -> false, never -> {}, Duration.ofMinutes(1));
 
         for (int i = 0; i < GroupCommit.MAX_GROUP; i++) {
@@ -178,7 +181,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void noThreadToGatherWithIsNoReasonToWait() {
+    void appendsEvenIfNoBatchingThreadCanStart() {
         Executor none = task -> {
             throw new OutOfMemoryError("a test's: unable to create native thread");
         };
@@ -207,7 +210,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whatFinishesEarlierWorkIsNotRefusedWithTheNewWorkInItsEntry() {
+    void finishingCommandIsNotRejectedWithNewWorkInItsEntry() {
         log.fullDisk = true;
         submit(GroupCommit.MAX_ENTRIES_UNDER_WAY);
         CompletableFuture<Reply> finishing = commits.submit(new Command.AdvanceTime());
@@ -221,7 +224,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void theCommitOfWhatHasBegunIsNotRefusedForWantOfMemoryThatOthersInItsEntryTake() {
+    void lowMemoryRejectsNewWorkButNotABegunCommitInTheSameEntry() {
         log.shortMemory = true;
         submit(GroupCommit.MAX_ENTRIES_UNDER_WAY);
         CompletableFuture<Reply> ending = commits.submit(new Command.DecideCommit(SlowLog.BEGUN, List.of()));
@@ -237,7 +240,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void whereTheDiskIsFullItIsRefusedAfterOneMoreEntryAndWhatIsNoNewWorkIsNot() {
+    void fullDiskRejectsABegunCommitAfterOneRetryButNotFinishingWork() {
         log.fullDisk = true;
         submit(GroupCommit.MAX_ENTRIES_UNDER_WAY);
         CompletableFuture<Reply> ending = commits.submit(new Command.DecideCommit(SlowLog.BEGUN, List.of()));
@@ -254,7 +257,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void aLogThatThrowsLeavesNobodyWaiting() {
+    void logExceptionLeavesNoCallerWaiting() {
         log.broken = new IllegalStateException("broken");
         List<CompletableFuture<Reply>> answers = submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + 1);
         assertThat(answers).allSatisfy(answer -> assertThatThrownBy(answer::join)
@@ -268,7 +271,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void beyondTheBoundCallersAreTurnedAway() {
+    void rejectsCallersBeyondTheLimit() {
         submit(GroupCommit.MAX_ENTRIES_UNDER_WAY + GroupCommit.MAX_WAITING);
 
         assertThatThrownBy(() -> commits.submit(new Command.AdvanceTime()).join())
@@ -283,7 +286,7 @@ class GroupCommitTest {
         return answers;
     }
 
-    /** Keeps every append waiting until told otherwise. */
+    /** A log that blocks every append until the test releases it. */
     private static final class SlowLog implements ReplicatedLog {
 
         private static final TransactionId BEGUN = Samples.id(1);

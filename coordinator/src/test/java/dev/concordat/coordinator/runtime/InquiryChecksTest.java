@@ -18,7 +18,7 @@ class InquiryChecksTest {
             new BranchInquiry(TransactionId.of(MADE, new byte[10]), new BranchId("1"), false, null);
 
     @Test
-    void logTimeHasToCatchUpOnlyOnceATransactionIsOlderThanAnyCanGet() {
+    void logTimeMustCatchUpOnlyPastTheMaximumLifetime() {
         CoordinatorState stoodStill = CoordinatorState.empty();
 
         assertThat(InquiryChecks.needsRecentTime(stoodStill, List.of(inquiry), OLDEST))

@@ -25,7 +25,7 @@ class InquiryFlowTest {
     }
 
     @Test
-    void anExpiredInquiryAbortsAnUnknownTransactionForGood() {
+    void expiredInquiryAbortsAnUnknownTransactionPermanently() {
         assertThat(ask(id, "1", true)).isEqualTo(Outcome.ABORT);
 
         assertThat(decided(fixture.commit(id, branch("1", Vote.PREPARED))).decision())
@@ -41,7 +41,7 @@ class InquiryFlowTest {
     }
 
     @Test
-    void aCommittedTransactionAnswersCommitToItsBranchesAndAbortToOthers() {
+    void committedTransactionReturnsCommitForItsBranchesAndAbortForOthers() {
         fixture.commit(id, branch("1", Vote.PREPARED));
 
         assertThat(ask(id, "1", false)).isEqualTo(Outcome.COMMIT);
@@ -49,7 +49,7 @@ class InquiryFlowTest {
     }
 
     @Test
-    void aTransactionTooOldToBeKnownIsAnsweredAbortEvenOnALogThatStoodStill() {
+    void transactionTooOldToBeKnownReturnsAbortEvenOnAnIdleLog() {
         TransactionId old = fixture.id();
         fixture.advance(Duration.ofHours(2));
 

@@ -19,7 +19,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** In which order is read, applied, proposed and answered; what needs an entry has {@link InquiryFlowTest}. */
+/**
+ * Tests the order in which an inquiry reads, applies, proposes and responds. {@link InquiryFlowTest} covers which
+ * inquiries need an entry.
+ */
 class InquiryPlanTest {
 
     private static final long NOW = 1_750_000_000_000L;
@@ -49,7 +52,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void whatTheStateKnowsIsAnsweredFromIt() {
+    void returnsKnownOutcomesFromTheState() {
         InquiryPlan answer = new InquiryPlan(List.of(inquiry(ABORTED, true), inquiry(UNKNOWN, false)));
 
         assertThat(answer.start()).isEqualTo(new Step.Read());
@@ -57,7 +60,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void whatHasWaitedTooLongAndIsUnknownIsDecidedByAnEntry() {
+    void expiredUnknownTransactionIsDecidedByAnEntry() {
         InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, true)));
         answer.start();
 
@@ -66,7 +69,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void theAnswersKeepTheOrderOfTheInquiries() {
+    void outcomesKeepTheOrderOfTheInquiries() {
         TransactionId other = TransactionId.of(NOW + 2, new byte[10]);
         InquiryPlan answer =
                 new InquiryPlan(List.of(inquiry(UNKNOWN, true), inquiry(ABORTED, true), inquiry(other, true)));
@@ -78,7 +81,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void whatCouldNotBeDecidedIsPendingWhateverBecameOfTheEntry() {
+    void failedOrRejectedProposalReturnsPending() {
         InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, true), inquiry(UNKNOWN, true)));
         answer.start();
         answer.read(STATE, NOW);
@@ -89,7 +92,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void aCommitOfAnEntryIsNotToldToOneWhoNamesItselfAsTheEntryKnowsOfNoParticipant() {
+    void commitFromAnEntryIsPendingForAnInquiryThatNamesAParticipant() {
         BranchInquiry named = new BranchInquiry(UNKNOWN, BRANCH, true, new ParticipantName("ledger"));
         InquiryPlan answer = new InquiryPlan(List.of(named, inquiry(UNKNOWN, true), named));
         answer.start();
@@ -100,7 +103,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void logTimeThatStoodStillIsBroughtUpBeforeAgeIsJudged() {
+    void advancesStaleLogTimeBeforeCheckingAge() {
         InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, false)));
         answer.start();
 
@@ -112,7 +115,7 @@ class InquiryPlanTest {
     }
 
     @Test
-    void logTimeIsBroughtUpOnceEvenIfTheLeadersClockIsBehind() {
+    void advancesLogTimeOnlyOnceEvenIfTheLeadersClockIsBehind() {
         InquiryPlan answer = new InquiryPlan(List.of(inquiry(UNKNOWN, false)));
         answer.start();
         answer.read(STATE, afterTheLifetime());

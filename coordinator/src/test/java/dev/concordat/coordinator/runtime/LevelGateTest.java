@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What older builds cannot read is let in only where the cluster has agreed that there are none. */
+/** Tests that data which older versions cannot read is accepted only after the cluster has raised its feature level. */
 class LevelGateTest {
 
     private static final BranchSpec HELD =
@@ -23,7 +23,7 @@ class LevelGateTest {
     private final TransactionId id = fixture.id();
 
     @Test
-    void aHeldBranchIsRefusedBelowItsLevelBeforeAnybodyIsAskedAndTheMessageNamesWhoHoldsItBack() {
+    void rejectsAHeldBranchBelowItsLevelBeforeVotingAndNamesTheOldNode() {
         fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 2, "0.2.0"));
         fixture.coordinator.announce(new ClusterNode("n2", "http://n2", 1, "0.1.0"));
 
@@ -41,12 +41,12 @@ class LevelGateTest {
     }
 
     @Test
-    void aClusterThatHasJustStartedSaysThatItRisesByItself() {
+    void newlyStartedClusterReportsThatTheLevelRisesAutomatically() {
         assertThatThrownBy(() -> fixture.commit(id, HELD)).hasMessageContaining("retry the request");
     }
 
     @Test
-    void aHeldBranchIsLetInAtItsLevel() {
+    void acceptsAHeldBranchAtItsLevel() {
         fixture.coordinator.announce(new ClusterNode("n1", "http://n1", 2, "0.2.0"));
         fixture.coordinator.raiseLevel(2, List.of("n1"));
 
@@ -59,7 +59,7 @@ class LevelGateTest {
     }
 
     @Test
-    void whatNamesNoInstanceNeedsNoLevel() {
+    void branchWithoutAnInstanceNeedsNoLevel() {
         Reply begun = fixture.coordinator.begin(null, Duration.ofSeconds(60), Requester.NOBODY);
 
         assertThat(begun).isInstanceOf(Reply.Accepted.class);

@@ -44,7 +44,7 @@ class LogAccessTest {
     }
 
     @Test
-    void withoutALeaderItIsAskedAgainWithPausesUntilPatienceEnds() {
+    void retriesWithPausesUntilTheTimeoutWithoutALeader() {
         UnavailableException refused = new UnavailableException("no leader", null);
         LogAccess access = over(CompletableFuture.failedFuture(refused), PATIENCE);
 
@@ -53,9 +53,9 @@ class LogAccessTest {
         assertThat(attempts).as("after 20, 40, 80, 160, 200 ms").hasValueBetween(2, 7);
     }
 
-    /** So they can share an entry. */
+    /** This lets the commands share an entry. */
     @Test
-    void severalAreOnTheirWayBeforeAnybodyWaits() {
+    void submitsAllCommandsBeforeWaitingForAny() {
         CompletableFuture<Reply> answer = new CompletableFuture<>();
         LogAccess access = over(answer, PATIENCE);
 
@@ -69,7 +69,7 @@ class LogAccessTest {
     }
 
     @Test
-    void whoIsInterruptedWhileWaitingForTheLogStaysInterrupted() {
+    void keepsTheInterruptFlagWhenInterruptedWaitingForTheLog() {
         LogAccess access = over(new CompletableFuture<>(), PATIENCE);
         Thread.currentThread().interrupt();
 
@@ -79,7 +79,7 @@ class LogAccessTest {
     }
 
     @Test
-    void whoIsInterruptedBetweenAttemptsStaysInterrupted() {
+    void keepsTheInterruptFlagWhenInterruptedBetweenAttempts() {
         LogAccess access = new LogAccess(
                 fixture.log,
                 command -> {
@@ -93,14 +93,14 @@ class LogAccessTest {
         assertThat(Thread.currentThread().isInterrupted()).isTrue();
     }
 
-    /** A future that is done is read without a look at the interrupt flag. */
+    /** Reading a completed future does not check the interrupt flag. */
     private static CompletableFuture<Reply> answered(CompletableFuture<Reply> done) {
         assertThat(done).isDone();
         return done;
     }
 
     @Test
-    void aReadThatIsLeftOpenIsUnavailable() {
+    void readThatTimesOutIsUnavailable() {
         LogAccess access = new LogAccess(new SilentLog(), fixture.proposer, Duration.ofMillis(20));
 
         assertThatThrownBy(access::read).isInstanceOf(UnavailableException.class);
@@ -116,18 +116,18 @@ class LogAccessTest {
 
     @ParameterizedTest
     @MethodSource("known")
-    void whatIsKnownIsPassedOnAsItIs(RuntimeException thrown) {
+    void passesKnownExceptionsThroughUnchanged(RuntimeException thrown) {
         assertThat(LogAccess.known(thrown)).isSameAs(thrown);
     }
 
     @Test
-    void whatTheLogThrowsIsTranslated() {
+    void translatesLogExceptions() {
         assertThat(LogAccess.known(new LogRefusedException(LogRefusedException.Reason.OVERLOADED, "too much")))
                 .isInstanceOf(OverloadedException.class);
         assertThat(LogAccess.known(new IllegalStateException("broken"))).isInstanceOf(IndeterminateException.class);
     }
 
-    /** Never ends a read. */
+    /** A log whose reads never complete. */
     private static final class SilentLog implements ReplicatedLog {
 
         @Override

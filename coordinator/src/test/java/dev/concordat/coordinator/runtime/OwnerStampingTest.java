@@ -18,7 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** A node that has just started has applied old entries only, and takes calls already. */
+/**
+ * Tests ownership checks on a node that has just started: it already accepts calls, but has applied only old entries.
+ */
 class OwnerStampingTest {
 
     private final RuntimeFixture fixture = new RuntimeFixture();
@@ -47,18 +49,18 @@ class OwnerStampingTest {
     }
 
     @Test
-    void nobodyDecidesThereWhatBelongsToSomebodyElse() {
+    void laggingNodeRejectsADecisionByAnotherPrincipal() {
         assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), asker("mallory"))))
                 .isEqualTo(new Rejection.NotOwner(id));
     }
 
     @Test
-    void norDoesWhoHasNoName() {
+    void laggingNodeRejectsADecisionByAnUnnamedCaller() {
         assertThat(RuntimeFixture.rejection(late.abort(id, null, List.of(), asker(Header.NO_NAME))))
                 .isEqualTo(new Rejection.NotOwner(id));
     }
 
-    /** What it has applied is old until it reads. */
+    /** A log whose applied state is stale until a read. */
     private static final class Behind implements ReplicatedLog {
 
         private final ReplicatedLog log;

@@ -12,7 +12,7 @@ class PolicyAdoptionTest {
     private final RuntimeFixture fixture = new RuntimeFixture();
 
     @Test
-    void aNewLeaderMakesItsPolicyThatOfTheCluster() {
+    void newLeaderAppliesItsPolicyToTheCluster() {
         Policy own = new Policy(Duration.ofMinutes(5), Duration.ofMinutes(7));
 
         new PolicyAdoption(own, fixture.proposer).leading(CoordinatorState.empty());
@@ -21,7 +21,7 @@ class PolicyAdoptionTest {
     }
 
     @Test
-    void aLeaderWhosePolicyHoldsWritesNothing() {
+    void leaderWritesNothingIfItsPolicyIsAlreadyInEffect() {
         new PolicyAdoption(Policy.DEFAULT, fixture.proposer).leading(CoordinatorState.empty());
 
         assertThat(fixture.log.entries()).isZero();

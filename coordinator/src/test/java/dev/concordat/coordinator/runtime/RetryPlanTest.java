@@ -18,7 +18,7 @@ class RetryPlanTest {
     private final RetryPlan persistence = new RetryPlan(BEGIN, PATIENCE);
 
     @Test
-    void pausesDoubleUpToALongestOne() {
+    void pausesDoubleUpToAMaximum() {
         assertThat(new long[] {pause(), pause(), pause(), pause(), pause(), pause()})
                 .containsExactly(20, 40, 80, 160, 200, 200);
     }
@@ -28,13 +28,13 @@ class RetryPlanTest {
     }
 
     @Test
-    void attemptsAreMadeUntilTheEndAndNotFromThereOn() {
+    void retriesOnlyUntilTheDeadline() {
         assertThat(persistence.afterFailure(refused, END - 1)).isPositive();
         assertThatThrownBy(() -> persistence.afterFailure(refused, END)).isSameAs(refused);
     }
 
     @Test
-    void whatWillNotPassByWaitingIsNotWaitedFor() {
+    void doesNotRetryOverloadOrLackOfSpace() {
         OverloadedException overloaded = new OverloadedException("too much");
         NoRoomException full = new NoRoomException("full");
 
@@ -43,7 +43,7 @@ class RetryPlanTest {
     }
 
     @Test
-    void aRefusalAfterAnAttemptThatWasLeftOpenIsLeftOpenToo() {
+    void rejectionAfterAnIndeterminateAttemptIsIndeterminate() {
         persistence.afterFailure(open, BEGIN);
 
         assertThat(catchThrowable(() -> persistence.afterFailure(refused, END)))
@@ -52,7 +52,7 @@ class RetryPlanTest {
     }
 
     @Test
-    void theLastAttemptThatIsLeftOpenIsToldAsItIs() {
+    void rethrowsAnIndeterminateLastAttemptUnchanged() {
         assertThatThrownBy(() -> persistence.afterFailure(open, END)).isSameAs(open);
     }
 }

@@ -21,7 +21,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator on an in-memory log, a clock that stands still and participants that vote as they are told. */
+/** A coordinator with an in-memory log, a fixed clock and scripted votes. */
 final class RuntimeFixture {
 
     static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
@@ -47,7 +47,7 @@ final class RuntimeFixture {
         now = now.plus(time);
     }
 
-    /** An identifier made now. */
+    /** Returns an identifier with the current time. */
     TransactionId id() {
         return idMadeAt(now);
     }
@@ -81,7 +81,7 @@ final class RuntimeFixture {
         throw new AssertionError("a rejection was expected, not " + reply);
     }
 
-    /** Answers each round from a script, and says what it was asked. */
+    /** Returns a scripted result for each round and records the requests. */
     static final class ScriptedVoting implements VotingRound {
 
         record Asked(TransactionId id, List<BranchId> branches, Duration within) {}

@@ -23,24 +23,24 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What {@link Coordinator}, {@link CommitFlow}, {@link InquiryFlow} and {@link LogAccess} do by blocking, done by events
- * with the same pure parts.
+ * An event-driven equivalent of the blocking {@link Coordinator}, {@link CommitFlow}, {@link InquiryFlow} and {@link
+ * LogAccess}, which uses the same pure plans.
  */
 public final class SteppedCoordinator {
 
-    /** Virtual time. */
+    /** Schedules actions in virtual time. */
     public interface Schedule {
         long nanos();
 
         void after(long millis, Runnable action);
     }
 
-    /** A voting round that answers later. */
+    /** An asynchronous voting round. */
     public interface Round {
         void ask(TransactionId id, List<Branch> branches, Duration within, Consumer<RoundResult> then);
     }
 
-    /** What a mutant breaks here; false of all when nothing is broken. */
+    /** The faults that a mutant injects here. All methods return false without a mutant. */
     public interface Breaks {
         boolean forgetsWhatWasLeftOpen();
 
@@ -78,10 +78,10 @@ public final class SteppedCoordinator {
         this.breaks = breaks;
     }
 
-    /** Where an answer goes: a value, or the exception that the blocking form would throw. */
+    /** The receiver of a result: a value, or the exception that the blocking form would throw. */
     public record Answer<T>(Consumer<T> then, Consumer<RuntimeException> failed) {}
 
-    /** As a caller asks for it. */
+    /** Submits the command as a client request. */
     public void ask(Command command, Answer<Reply> answer) {
         List<BranchSpec> named = command instanceof Command.Enlist enlist
                 ? List.of(enlist.branch())

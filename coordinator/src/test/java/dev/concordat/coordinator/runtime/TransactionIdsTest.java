@@ -12,12 +12,12 @@ class TransactionIdsTest {
     private final TransactionIds ids = new TransactionIds(() -> now);
 
     @Test
-    void anIdentifierSaysWhenItWasMade() {
+    void identifierEncodesItsCreationTime() {
         assertThat(ids.next().createdAt()).isEqualTo(now);
     }
 
     @Test
-    void twoOfOneMomentDiffer() {
+    void identifiersCreatedAtTheSameTimeDiffer() {
         TransactionId first = ids.next();
 
         assertThat(ids.next()).isNotEqualTo(first);

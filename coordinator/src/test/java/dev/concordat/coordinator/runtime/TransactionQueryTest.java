@@ -24,7 +24,7 @@ class TransactionQueryTest {
     private final RuntimeFixture fixture = new RuntimeFixture();
 
     @Test
-    void theNewestComeFirst() {
+    void listsNewestTransactionsFirst() {
         List<TransactionId> begun = begin(3);
 
         TransactionQuery.Page page = all(10, null);
@@ -34,7 +34,7 @@ class TransactionQueryTest {
     }
 
     @Test
-    void aPageEndsAtItsLimitAndSaysWhereTheNextBegins() {
+    void pageEndsAtItsLimitAndPointsToTheNext() {
         List<TransactionId> newestFirst = begin(5).reversed();
 
         TransactionQuery.Page first = all(2, null);
@@ -48,14 +48,14 @@ class TransactionQueryTest {
     }
 
     @Test
-    void aPageThatIsJustFullIsTheLast() {
+    void exactlyFullPageIsTheLast() {
         begin(2);
 
         assertThat(all(2, null).next()).isNull();
     }
 
     @Test
-    void theStatusIsACriterion() {
+    void filtersByStatus() {
         begin(1);
         TransactionId committing = fixture.id();
         fixture.commit(committing, branch("1", Vote.PREPARED));
@@ -65,7 +65,7 @@ class TransactionQueryTest {
     }
 
     @Test
-    void theNameIsACriterion() {
+    void filtersByName() {
         begin(1);
         TransactionId named = id(fixture.coordinator.begin("other", Duration.ofMinutes(1), Requester.NOBODY));
 
@@ -74,7 +74,7 @@ class TransactionQueryTest {
     }
 
     @Test
-    void aParticipantOfAnyBranchIsACriterion() {
+    void filtersByTheParticipantOfAnyBranch() {
         begin(1);
         TransactionId both = fixture.id();
         fixture.commit(both, branch("1", Vote.PREPARED), branch("2", Vote.PREPARED));
@@ -84,7 +84,7 @@ class TransactionQueryTest {
     }
 
     @Test
-    void theAgeIsACriterionAndIncludesTheMoment() {
+    void filtersByAgeInclusively() {
         TransactionId old = begin(1).getFirst();
         fixture.advance(Duration.ofSeconds(10));
         TransactionId young = begin(1).getFirst();
@@ -97,14 +97,14 @@ class TransactionQueryTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, -1, TransactionQuery.MAX_LIMIT + 1})
-    void aPageHasABound(int limit) {
+    void pageSizeIsLimited(int limit) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new TransactionQuery(null, null, null, null, limit, null));
     }
 
     @ParameterizedTest
     @ValueSource(ints = {1, TransactionQuery.MAX_LIMIT})
-    void theBoundIsIncluded(int limit) {
+    void pageSizeLimitIsInclusive(int limit) {
         assertThatCode(() -> new TransactionQuery(null, null, null, null, limit, null))
                 .doesNotThrowAnyException();
     }

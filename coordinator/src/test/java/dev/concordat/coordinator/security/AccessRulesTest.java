@@ -27,7 +27,7 @@ class AccessRulesTest {
         @ParameterizedTest
         @NullAndEmptySource
         @ValueSource(strings = {"Bearer whatever", "Basic eDp5"})
-        void everybodyIsAnOperator(String authorization) {
+        void everyCallerIsAnOperator(String authorization) {
             assertThat(callerOf(rules, authorization)).isEqualTo(Caller.unnamedOperator("anyone", HERE));
         }
     }
@@ -38,13 +38,13 @@ class AccessRulesTest {
         private final AccessRules rules = new AccessRules("token", null, List.of(), null);
 
         @Test
-        void whoShowsItIsACallerAndNoOperator() {
+        void tokenGrantsCallerButNotOperatorAccess() {
             assertThat(callerOf(rules, "Bearer token")).isEqualTo(Caller.unnamed("caller", HERE));
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"bearer token", "BEARER token", "Bearer  token "})
-        void theSchemeHasNoCaseAndBlanksDoNotCount(String authorization) {
+        void ignoresSchemeCaseAndBlanks(String authorization) {
             assertThat(callerOf(rules, authorization)).isEqualTo(Caller.unnamed("caller", HERE));
         }
 
@@ -52,7 +52,7 @@ class AccessRulesTest {
         @NullAndEmptySource
         @ValueSource(
                 strings = {"token", "Bearer", "Bearer ", "Bearer Token", "Bearer token2", "Bearer toke", "Basic token"})
-        void nobodyElseIsLetIn(String authorization) {
+        void rejectsOtherCredentials(String authorization) {
             assertThat(callerOf(rules, authorization)).isNull();
         }
     }
@@ -63,17 +63,17 @@ class AccessRulesTest {
         private final AccessRules rules = new AccessRules("token", "master", List.of(), null);
 
         @Test
-        void whoShowsTheOperatorTokenIsAnOperator() {
+        void operatorTokenGrantsOperatorAccess() {
             assertThat(callerOf(rules, "Bearer master")).isEqualTo(Caller.unnamedOperator("operator", HERE));
         }
 
         @Test
-        void whoShowsTheOtherIsNone() {
+        void sharedTokenDoesNotGrantOperatorAccess() {
             assertThat(callerOf(rules, "Bearer token")).isEqualTo(Caller.unnamed("caller", HERE));
         }
 
         @Test
-        void whoShowsNoneIsNotLetIn() {
+        void rejectsAMissingOrUnknownToken() {
             assertThat(callerOf(rules, null)).isNull();
             assertThat(callerOf(rules, "Bearer x")).isNull();
         }
@@ -85,7 +85,7 @@ class AccessRulesTest {
         private final AccessRules rules = new AccessRules(null, "master", List.of(), null);
 
         @Test
-        void everybodyMayCallAndOnlyItsHolderOperates() {
+        void admitsAllCallersButOnlyTheTokenHolderAsOperator() {
             assertThat(callerOf(rules, null)).isEqualTo(Caller.unnamed("anyone", HERE));
             assertThat(callerOf(rules, "Bearer x")).isEqualTo(Caller.unnamed("anyone", HERE));
             assertThat(callerOf(rules, "Bearer master")).isEqualTo(Caller.unnamedOperator("operator", HERE));
@@ -101,7 +101,7 @@ class AccessRulesTest {
                 null, "master", List.of(token -> null, token -> token.equals("its-own") ? SHOP : null), null);
 
         @Test
-        void eachIsItself() {
+        void eachTokenIdentifiesItsPrincipal() {
             assertThat(callerOf(rules, "Bearer its-own")).isEqualTo(SHOP);
             assertThat(callerOf(rules, "Bearer master")).isEqualTo(Caller.unnamedOperator("operator", HERE));
         }
@@ -109,13 +109,13 @@ class AccessRulesTest {
         @ParameterizedTest
         @NullAndEmptySource
         @ValueSource(strings = {"Bearer other", "Bearer ", "its-own"})
-        void nobodyElseIsLetIn(String authorization) {
+        void rejectsOtherCredentials(String authorization) {
             assertThat(rules.asksWhoItIs()).isTrue();
             assertThat(callerOf(rules, authorization)).isNull();
         }
 
         @Test
-        void aSharedTokenGoesOnBesideThem() {
+        void sharedTokenWorksAlongsideNamedPrincipals() {
             AccessRules both = new AccessRules("token", null, List.of(token -> null), null);
             assertThat(callerOf(both, "Bearer token")).isEqualTo(Caller.unnamed("caller", HERE));
             assertThat(callerOf(both, "Bearer other")).isNull();

@@ -49,14 +49,14 @@ class AllowedUrlsTest {
     class Configured {
 
         @Test
-        void aRefusalSaysWhetherTheAddressIsMalformedOrOfNobody() {
+        void rejectionDistinguishesMalformedFromUnlistedUrls() {
             assertThat(defaults.refusalOf("http://host/../a")).isEqualTo("its path has a segment of dots");
             assertThat(defaults.refusalOf("http://host")).contains("concordat.participants.allowed-urls");
         }
 
-        /** Those that are allowed are remembered, within a bound. */
+        /** Allowed URLs are cached, up to a limit. */
         @Test
-        void howOftenAndHowManyAreAskedForMakesNoDifference() {
+        void cachingDoesNotChangeResults() {
             AllowedUrls allowed = AllowedUrls.defaults();
             for (int round = 0; round < 2; round++) {
                 for (int port = 1; port <= 3_000; port++) {
@@ -67,7 +67,7 @@ class AllowedUrlsTest {
         }
 
         @Test
-        void anAddressMayBeAsLongAsTheBoundAndNoLonger() {
+        void acceptsUrlsUpToTheLengthLimit() {
             AllowedUrls urls = AllowedUrls.of(List.of("http://host"));
             String longest = "http://host/" + "x".repeat(2_048 - "http://host/".length());
 
@@ -129,7 +129,7 @@ class AllowedUrlsTest {
                     "http://host.",
                     "http://a b"
                 })
-        void anEntryThatCannotBeMeantFailsAtStart(String entry) {
+        void invalidEntryFailsAtStartup(String entry) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> AllowedUrls.of(List.of(entry)))
                     .withMessageContaining("concordat.participants.allowed-urls")
@@ -173,21 +173,21 @@ class AllowedUrlsTest {
                     "::127.0.0.1",
                     "64:ff9b::7f00:1"
                 })
-        void aNameThatTurnsOutToBeSpecialIsRefused(String address) {
+        void rejectsANameThatResolvesToASpecialAddress(String address) {
             assertThat(defaults.refusalOfAddress("bank-a.example", InetAddress.ofLiteral(address)))
                     .isNotNull();
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"10.0.0.1", "192.168.1.1", "8.8.8.8", "2001:db8::1", "fd12::1"})
-        void aNameMayBeAnyOrdinaryAddress(String address) {
+        void nameMayResolveToAnyOrdinaryAddress(String address) {
             assertThat(defaults.refusalOfAddress("bank-a.example", InetAddress.ofLiteral(address)))
                     .isNull();
         }
 
         @ParameterizedTest
         @ValueSource(strings = {"127.0.0.1", "[::1]", "::1", "169.254.7.7", "10.0.0.1"})
-        void aLiteralIsItself(String host) {
+        void ipLiteralMustResolveToItself(String host) {
             String bare = host.replaceAll("[\\[\\]]", "");
 
             assertThat(defaults.refusalOfAddress(host, InetAddress.ofLiteral(bare)))

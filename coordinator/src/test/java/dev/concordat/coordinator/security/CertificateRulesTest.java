@@ -19,7 +19,7 @@ class CertificateRulesTest {
     }
 
     @Test
-    void theListsMakeOperatorsAndViewersAndEverybodyElseIsAService() {
+    void listedNamesAreOperatorsOrViewersAndOthersAreServices() {
         assertThat(RULES.callerOf("ann").isOperator()).isTrue();
         assertThat(RULES.callerOf("grafana")).isEqualTo(Caller.named("grafana", Set.of(Role.VIEWER)));
         assertThat(RULES.callerOf("bank-a"))
@@ -28,7 +28,7 @@ class CertificateRulesTest {
     }
 
     @Test
-    void whoShowsNeitherCertificateNorTokenIsNotLetIn() {
+    void rejectsACallerWithoutCertificateOrToken() {
         AccessRules rules = new AccessRules(null, null, List.of(), RULES);
         assertThat(caller(rules, null, null)).isNull();
         assertThat(caller(rules, "guessed", null)).isNull();
@@ -37,14 +37,14 @@ class CertificateRulesTest {
     }
 
     @Test
-    void anOperatorTokenAloneOpensNothingToOthers() {
+    void operatorTokenAloneDoesNotAdmitAnonymousCallers() {
         AccessRules rules = new AccessRules(null, "master", List.of(), RULES);
         assertThat(caller(rules, null, null)).isNull();
         assertThat(caller(rules, "master", "bank-a")).matches(caller -> caller != null && caller.isOperator());
     }
 
     @Test
-    void aTokenIsAsGoodAsACertificate() {
+    void acceptsATokenInsteadOfACertificate() {
         AccessRules rules = new AccessRules("token", null, List.of(), RULES);
         assertThat(caller(rules, "token", null)).isNotNull();
         assertThat(caller(rules, "old", "bank-a")).isNotNull();
@@ -52,12 +52,12 @@ class CertificateRulesTest {
     }
 
     @Test
-    void theCommonNameIsTheName() {
+    void commonNameIsThePrincipalName() {
         assertThat(CertificateRules.nameOf(new X500Principal("CN=bank-a, O=Example, C=DE")))
                 .isEqualTo("bank-a");
     }
 
-    /** Where two readers could see two names, there is none. */
+    /** A subject that two parsers could read as different names yields no name. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -69,7 +69,7 @@ class CertificateRulesTest {
                 "CN=Ann Lee",
                 "CN=\"\""
             })
-    void anUnclearNameIsNone(String subject) {
+    void ambiguousSubjectYieldsNoName(String subject) {
         assertThat(CertificateRules.nameOf(new X500Principal(subject))).isNull();
     }
 }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Tokens of a small authorization server that publishes its keys by HTTP. */
+/** Tests tokens from a small authorization server that publishes its keys over HTTP. */
 class JwtBearersTest {
 
     private static final String ISSUER = "https://login.example/bank";
@@ -104,7 +104,7 @@ class JwtBearersTest {
     }
 
     @Test
-    void aGoodTokenNamesThePrincipalAndItsRoles() throws JOSEException {
+    void validTokenYieldsThePrincipalAndItsRoles() throws JOSEException {
         Caller bank = Caller.named("bank-a", EnumSet.of(Role.CLIENT, Role.PARTICIPANT));
         assertThat(callerOf(claims -> claims)).isEqualTo(bank);
         assertThat(bearers.callerOf(signed(JWSAlgorithm.ES256, "at+jwt", new ECDSASigner(key), claims())))
@@ -129,12 +129,12 @@ class JwtBearersTest {
 
     @ParameterizedTest
     @MethodSource("faults")
-    void aTokenWithAFaultIsOfNoUse(UnaryOperator<JWTClaimsSet.Builder> fault) {
+    void rejectsAnInvalidToken(UnaryOperator<JWTClaimsSet.Builder> fault) {
         assertThat(callerOf(fault)).isNull();
     }
 
     @Test
-    void nobodyElseCanSign() throws JOSEException {
+    void rejectsTokensNotSignedByTheIssuer() throws JOSEException {
         ECKey own = new ECKeyGenerator(Curve.P_256).keyID("k1").generate();
         assertThat(bearers.callerOf(signed(JWSAlgorithm.ES256, "JWT", new ECDSASigner(own), claims())))
                 .isNull();
@@ -148,7 +148,7 @@ class JwtBearersTest {
     }
 
     @Test
-    void whatIsNoJwtIsNotLookedAt() {
+    void doesNotDecodeATokenThatIsNotAJwt() {
         JwtBearers never = new JwtBearers(
                 token -> {
                     throw new AssertionError("decoded");
@@ -160,7 +160,7 @@ class JwtBearersTest {
     }
 
     @Test
-    void withoutTheKeysNobodyKnows() {
+    void tokenIsUnprovenWhileTheKeysAreUnavailable() {
         JwtBearers blind = JwtBearers.of(ISSUER, at("/nothing"), "concordat", CLAIMS);
         String good = signed(claims());
         for (int i = 0; i < 4; i++) {
@@ -181,7 +181,7 @@ class JwtBearersTest {
     }
 
     @Test
-    void whoCannotBeAParticipantByItsNameIsNone() {
+    void invalidParticipantNameGetsNoParticipantRole() {
         assertThat(callerOf(claims -> claims.claim("azp", "Bank A")))
                 .isEqualTo(Caller.named("Bank A", EnumSet.of(Role.CLIENT)));
     }

@@ -23,7 +23,7 @@ class RateLimitTest {
     }
 
     @Test
-    void soManyAtOnceAndThenSoManyEachSecond() {
+    void allowsABurstAndThenTheRatePerSecond() {
         RateLimit limit = new RateLimit(10);
 
         assertThat(admitted(limit, ALICE, 50, START)).isEqualTo(10);
@@ -46,7 +46,7 @@ class RateLimitTest {
     }
 
     @Test
-    void noneIsNoLimit() {
+    void zeroRateMeansUnlimited() {
         RateLimit limit = new RateLimit(0);
 
         assertThat(admitted(limit, ALICE, 100_000, START)).isEqualTo(100_000);
@@ -54,7 +54,7 @@ class RateLimitTest {
     }
 
     @Test
-    void idleCallersAreForgottenForNewOnes() {
+    void evictsIdleCallersForNewOnes() {
         RateLimit limit = new RateLimit(2);
         for (int i = 0; i < RateLimit.MAX_CALLERS; i++) {
             limit.admits(caller("c" + i), START);

@@ -29,7 +29,7 @@ class SecretFileTest {
     }
 
     @Test
-    void aTokenFollowsItsFileAndStaysWhileThatCannotBeUsed() throws IOException {
+    void reloadsTheTokenAndKeepsItWhileTheFileIsUnusable() throws IOException {
         SecretFile secret = SecretFile.open(file("first-one\n"), nanos::get);
         assertThat(secret.get()).isEqualTo("first-one");
 
@@ -53,7 +53,7 @@ class SecretFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "1234567", "two words", "first-one\nsecond-one", "t\u00f6ken-with-umlaut"})
-    void whatNoHeaderCanCarryIsRefusedWithoutBeingShown(String content) throws IOException {
+    void rejectsATokenInvalidInAHeaderWithoutEchoingIt(String content) throws IOException {
         Path file = file(content);
 
         assertThatIllegalArgumentException()

@@ -32,7 +32,7 @@ class SiteRulesTest {
                 "coordinator-1.example:443",
                 "COORDINATOR-1.EXAMPLE"
             })
-    void itsOwnNamesAreThoseOfLoopbackAndTheConfiguredOnes(String host) {
+    void acceptsLoopbackAndConfiguredHostNames(String host) {
         assertThat(of(rules, host, null, null)).isNull();
     }
 
@@ -55,13 +55,13 @@ class SiteRulesTest {
                 "",
                 ":8700"
             })
-    void aNameThatWasMadeToPointHereIsForeign(String host) {
+    void rejectsAForeignHostNameThatPointsToThisNode(String host) {
         assertThat(of(rules, host, null, null)).isEqualTo(Refusal.FOREIGN_HOST);
         assertThat(rules.refusal(host, null, null, false)).contains(Refusal.FOREIGN_HOST);
     }
 
     @Test
-    void whereATokenIsAskedForTheNodeHasAnyName() {
+    void acceptsAnyHostNameIfATokenIsRequired() {
         SiteRules withToken = new SiteRules(true, List.of());
 
         assertThat(of(withToken, "balancer.example", null, null)).isNull();
@@ -77,7 +77,7 @@ class SiteRulesTest {
         "[::1]:8700, http://[::1]:8700",
         "coordinator-1.example, https://coordinator-1.example"
     })
-    void aPageOfThisNodeMayCallIt(String host, String origin) {
+    void acceptsRequestsFromThisNodesPages(String host, String origin) {
         assertThat(of(rules, host, origin, "same-origin")).isNull();
     }
 
@@ -95,25 +95,25 @@ class SiteRulesTest {
                 "not a uri",
                 "file://"
             })
-    void aPageOfAnotherSiteMayNot(String origin) {
+    void rejectsRequestsFromAnotherSitesPages(String origin) {
         assertThat(of(rules, OWN, origin, null)).isEqualTo(Refusal.FOREIGN_ORIGIN);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"cross-site", "same-site", "Cross-Site", "anything", ""})
-    void norAnyRequestThatTheBrowserSaysIsNotOfThisOrigin(String site) {
+    void rejectsRequestsThatTheBrowserMarksAsCrossOrigin(String site) {
         assertThat(of(rules, OWN, null, site)).isEqualTo(Refusal.FOREIGN_ORIGIN);
         assertThat(of(rules, OWN, "http://" + OWN, site)).isEqualTo(Refusal.FOREIGN_ORIGIN);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"same-origin", "none", "NONE"})
-    void whatThePersonTypedOrThePageOfThisNodeSentIsTaken(String site) {
+    void acceptsUserInitiatedAndSameOriginRequests(String site) {
         assertThat(of(rules, OWN, null, site)).isNull();
     }
 
     @Test
-    void programsSayNothingOfASiteAndOldOnesNotEvenAHost() {
+    void acceptsClientsWithoutOriginOrHostHeaders() {
         assertThat(of(rules, OWN, null, null)).isNull();
         assertThat(rules.refusal(null, null, null, true)).isEmpty();
     }

@@ -37,7 +37,7 @@ class TokenFileTest {
     }
 
     @Test
-    void tokensChangeWithTheFileAndTheOldOneCountsAsLongAsItIsListed() throws IOException {
+    void reloadsTokensAndAcceptsAnOldOneWhileItIsListed() throws IOException {
         TokenFile tokens = TokenFile.open(file, nanos::get);
         Files.writeString(file, "shop client " + OLD + "\nshop client " + NEW);
         assertThat(isIn(tokens, NEW)).isFalse();
@@ -53,7 +53,7 @@ class TokenFileTest {
     }
 
     @Test
-    void whatStoodBeforeStaysInForceWhileTheFileCannotBeUsed() throws IOException {
+    void keepsThePreviousTokensWhileTheFileIsUnusable() throws IOException {
         TokenFile tokens = TokenFile.open(file, nanos::get);
 
         Files.writeString(file, "shop clie");

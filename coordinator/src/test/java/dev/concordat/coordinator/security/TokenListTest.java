@@ -47,7 +47,7 @@ class TokenListTest {
         "alice client 0123456789abcde, line 1 has a token of less than 16 characters",
         "alice client 0123456789abcdéf, line 1 has a token with characters beyond ASCII",
     })
-    void aFaultNamesItsLineAndNoToken(String text, String problem) {
+    void errorNamesTheLineButNoToken(String text, String problem) {
         assertThatThrownBy(() -> TokenList.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining(problem)
@@ -56,13 +56,13 @@ class TokenListTest {
     }
 
     @Test
-    void aTokenHasOneMeaning() {
+    void rejectsADuplicateToken() {
         assertThatThrownBy(() -> TokenList.parse("alice viewer " + ONE + "\nbob operator " + ONE))
                 .hasMessage("line 2 has a token that is already listed");
     }
 
     @Test
-    void itIsBounded() {
+    void listSizeIsLimited() {
         String most = IntStream.range(0, TokenList.MAX_TOKENS)
                 .mapToObj(i -> "alice viewer " + "%016d".formatted(i))
                 .collect(Collectors.joining("\n"));

@@ -3,7 +3,10 @@ package dev.concordat.coordinator.simulation;
 import dev.concordat.coordinator.runtime.SteppedCoordinator.Schedule;
 import java.util.PriorityQueue;
 
-/** Virtual time and what is to happen in it, one thing after the other; at the same moment in the order it was planned. */
+/**
+ * The event queue in virtual time. Events run one at a time, and simultaneous events run in the order of their
+ * scheduling.
+ */
 final class Agenda implements Schedule {
 
     private record Event(long at, long number, Runnable action) implements Comparable<Event> {
@@ -19,7 +22,10 @@ final class Agenda implements Schedule {
     private long planned;
     private int done;
 
-    /** Milliseconds since the simulation began; true time, which no clock in it can be sure of. */
+    /**
+     * Returns the milliseconds since the simulation began. This is true time, from which any simulated clock may
+     * deviate.
+     */
     long now() {
         return now;
     }
@@ -34,12 +40,12 @@ final class Agenda implements Schedule {
         events.add(new Event(now + millis, planned++, action));
     }
 
-    /** Events so far. */
+    /** Returns the number of events run so far. */
     int done() {
         return done;
     }
 
-    /** Does all that is due up to a moment. */
+    /** Runs all events that are due up to the given time. */
     void runUntil(long end) {
         while (!events.isEmpty() && events.peek().at <= end) {
             Event next = events.remove();

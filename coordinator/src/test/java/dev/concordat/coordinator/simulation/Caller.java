@@ -20,11 +20,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Who begins one global transaction, has the work done, and ends it. Asks again afterwards, and may die at any time. */
+/**
+ * A simulated initiator, which begins one global transaction, makes its calls and completes it. It repeats requests
+ * afterwards, and may die at any time.
+ */
 final class Caller {
 
     static final Duration VOTING = Duration.ofSeconds(2);
-    /** An abort of what nobody knows is a decision, which would outlast the end of the simulation if it came later. */
+    /** Aborting an unknown transaction is a decision, which would outlast the simulation if it came after this time. */
     private static final long BEFORE_FORGETTING = 45_000;
 
     /** Longer than any retention after the last transaction began. */
@@ -32,30 +35,30 @@ final class Caller {
 
     private static final ParticipantName SELF = new ParticipantName("transfer");
 
-    /** Where commits go in groups, they are asked for at multiples of this. */
+    /** With grouped commits, commits are requested at multiples of this interval. */
     private static final long MEETING = 500;
 
-    /** How the transaction is made. */
+    /** The shape of the transaction. */
     enum Kind {
-        /** Two calls and a carried list. */
+        /** Two calls and a commit with a branch list. */
         TRANSFER,
-        /** One call, which makes another one. */
+        /** One call, which makes a nested call. */
         NESTED,
-        /** The work fails in the end. */
+        /** The work fails at the end. */
         ABANDONED,
-        /** Begun at a coordinator, branches enlisted with their votes, committed without a list. */
+        /** Begun at a coordinator, with branches enlisted with their votes, and committed without a list. */
         BEGUN,
-        /** Begun, and branches enlisted without votes. */
+        /** Begun at a coordinator, with branches enlisted without votes. */
         BEGUN_SILENT,
-        /** A list without votes. */
+        /** A branch list without votes. */
         SILENT,
         /** Reads every account through the protocol. */
         AUDIT,
-        /** Looks only. */
+        /** Only reads. */
         READ_ONLY,
-        /** Calls whose branches stay open, and later calls that go on in them; a list without votes. */
+        /** A conversation: later calls continue the held branches of earlier ones. The branch list has no votes. */
         HELD,
-        /** The same, begun, and branches enlisted. */
+        /** Like {@link #HELD}, but begun at a coordinator, with enlisted branches. */
         HELD_BEGUN
     }
 
@@ -80,7 +83,11 @@ final class Caller {
     private boolean knowsOfAnAbort;
     private boolean alive = true;
 
-    /** @param client of the process that it is in, which others may be in too */
+    /**
+     * Creates a caller.
+     *
+     * @param client the client of the caller's process, which other callers may share
+     */
     Caller(World world, Client client, TransactionId id, Kind kind) {
         this.world = world;
         this.client = client;
@@ -139,7 +146,7 @@ final class Caller {
         new Exchange<>(world, client, this::isAlive, request, budget, then).start();
     }
 
-    /** One business call after the other. */
+    /** Makes the business calls sequentially. */
     private void call(int service) {
         if (isHeld()) {
             heldCall(service);
@@ -193,7 +200,7 @@ final class Caller {
                 });
     }
 
-    /** A proxy that repeats a request sends it to another participant too, whose answer reaches nobody. */
+    /** Simulates a proxy that also sends a repeated request to another participant, whose response is discarded. */
     private void goAstray(Service.Instance instance, Service.Task task, long left) {
         Service.Task same = new Service.Task(
                 task.id(), task.branch(), task.account(), task.delta(), task.audits(), false, false, left);
@@ -240,7 +247,7 @@ final class Caller {
         enlist(service, branch, participant, own == Vote.REFUSED || isSilent() ? null : own);
     }
 
-    /** One after the other, to both services in turn, mostly where the earlier ones went; the last one may be late. */
+    /** Calls both services alternately, usually at the instances of the earlier calls. The last call may be late. */
     private void heldCall(int step) {
         if (step == heldCalls) {
             if (works && world.faults.processes && !world.faults.healed() && world.oneIn(8)) {
@@ -257,7 +264,8 @@ final class Caller {
             return;
         }
         int service = step % Network.SERVICES;
-        // Each pair of calls moves an amount of its own; where a call goes elsewhere, another row is free.
+        // Each pair of calls moves its own amount and uses its own row, which is free if a call reaches another
+        // instance.
         long delta = (service == 0 ? -1 : 1) * (amount + step / Network.SERVICES);
         int row = (account + step / Network.SERVICES) % world.accounts;
         BranchId branch = book.openCall();
@@ -325,7 +333,7 @@ final class Caller {
         });
     }
 
-    /** The first call comes once more, to whoever has come up where the instance died that had carried it out. */
+    /** Crashes the instance that executed the first call, and delivers that call again after the restart. */
     private void reopen() {
         Service.Instance instance = heldAt[0];
         Service.Task task = firstHeld;
@@ -344,7 +352,10 @@ final class Caller {
         world.agenda.after(world.between(120, 300), this::end);
     }
 
-    /** A call that nobody waits for is on its way still when the commit is asked for: it is part of all, or refused. */
+    /**
+     * Leaves an unawaited call in flight when the commit is requested. It must become part of the transaction or be
+     * refused.
+     */
     private void straggle() {
         heldSend(0, book.openCall(), account, 0, 2_000, ignored -> {});
     }
@@ -377,7 +388,7 @@ final class Caller {
             book.setRollbackOnly("deadline-passed", "its time was up");
         }
         if (world.groups) {
-            // As if all were done at once, so that their commits meet.
+            // Aligns the callers' completion times, so that their commits coincide.
             world.agenda.after(
                     MEETING - world.agenda.now() % MEETING, () -> follow(CompletionPlan.of(book.conclusion())));
         } else {
@@ -385,7 +396,7 @@ final class Caller {
         }
     }
 
-    /** As an initiator with the starter does. */
+    /** Follows the plan as an initiator with the starter does. */
     private void follow(CompletionPlan.Step step) {
         switch (step) {
             case CompletionPlan.Step.Commit commit ->
@@ -405,7 +416,7 @@ final class Caller {
         diesAt(CrashPoint.CALLER_AFTER_COMMIT_SENT);
     }
 
-    /** In a group, where the process has them and nobody has to be asked for a vote. */
+    /** Commits in a group if the process groups commits and no vote is missing. */
     private Exchange<Reply> commitBy(Client who, List<BranchSpec> branches, Consumer<Exchange.Result<Reply>> then) {
         if (world.groups && !isBegun() && branches.stream().allMatch(branch -> branch.vote() != null)) {
             return new Exchange<>(
@@ -450,7 +461,7 @@ final class Caller {
                 .toList();
     }
 
-    /** As a client of the REST API does: it says nothing but what it was told. */
+    /** Completes the transaction as a plain REST client does, which reports only the result that it received. */
     private void endByRequest() {
         if (!works) {
             ask((node, reply) -> node.abort(id, enlisted, reply), result -> toldBy(result.read()));
@@ -483,7 +494,7 @@ final class Caller {
             world.agenda.after(world.between(1, 20_000), () -> askAgain(outcome));
         }
         if (world.oneIn(6) && world.agenda.now() < BEFORE_FORGETTING) {
-            // Surely forgotten by then, but for what an operator has ended.
+            // The transaction is certainly forgotten by then, unless an operator resolved it.
             world.agenda.after(
                     AFTER_FORGETTING - world.agenda.now() + world.between(0, 30_000), () -> askAgain(outcome));
         }
@@ -493,7 +504,7 @@ final class Caller {
         look(client, 2);
     }
 
-    /** Whoever looks, and once more when it has seen something. */
+    /** Reads the transaction through the given client, and again after each result. */
     private void look(Client reader, int times) {
         Views.Seen oldest = world.checks.asksForAView(id);
         Exchange.Request<Reply> request = (node, reply) -> node.find(id, reply);
@@ -508,17 +519,20 @@ final class Caller {
                 .start();
     }
 
-    /** Somebody else wants to know what becomes of it. */
+    /** Lets another client read the transaction. */
     void lookFromElsewhere() {
         look(new Client(world, Network.CALLERS), 3);
     }
 
-    /** Once more, or the opposite: the same answer, or none; "forgotten" after the retention (S15). */
+    /**
+     * Repeats the request or sends the opposite one. The result must be the same or none, or "forgotten" after the
+     * retention (S15).
+     */
     private void askAgain(Checks.Told before) {
         if (before == Checks.Told.COMMITTED && world.oneIn(4)) {
             repeat(this::abortBy);
         } else if (before == Checks.Told.ABORTED && !(asksForCommit && knowsOfAnAbort && world.random.nextBoolean())) {
-            // What was promised to be undecided is never asked to be committed again.
+            // A transaction that was guaranteed to be undecided is never committed again.
             if (world.agenda.now() < BEFORE_FORGETTING || world.agenda.now() >= AFTER_FORGETTING) {
                 repeat(this::abortBy);
             }
@@ -545,7 +559,7 @@ final class Caller {
                 world, who, this::isAlive, (node, reply) -> node.abort(id, List.of(), reply), budget, this::repeated);
     }
 
-    /** By the same process, or by another one of the same service. */
+    /** Repeats the request from the same process, or from another process of the same service. */
     private void repeat(Function<Client, Exchange<Reply>> request) {
         Client who = world.random.nextBoolean() ? client : new Client(world, Network.CALLERS);
         request.apply(who).start();
@@ -558,7 +572,7 @@ final class Caller {
         toldBy(result.read());
     }
 
-    /** A call comes late and enlists a branch of which nobody else knows. */
+    /** Lets a late call enlist a branch that no other party knows of. */
     void enlistFromElsewhere() {
         if (isBegun()) {
             BranchSpec stray = new BranchSpec(new BranchId("9"), Service.nameOf(0), null, null);
@@ -566,7 +580,7 @@ final class Caller {
         }
     }
 
-    /** Somebody else wants it aborted, whatever its caller is about to do. */
+    /** Lets another client abort the transaction, concurrently with its caller. */
     void abortFromElsewhere() {
         stranger((node, reply) -> node.abort(id, List.of(), reply), result -> {
             if (result.isAnswered() && result.read() instanceof CommitReply.Aborted) {

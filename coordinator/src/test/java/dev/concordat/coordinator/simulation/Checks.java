@@ -43,19 +43,21 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The properties of rules.md, checked at the event that could break them. What the log decides and answers is
- * judged by the oracle of the random runs; this adds what databases, participants and callers see.
+ * Checks the properties of rules.md at each event that could violate them. The oracle of the random runs verifies the
+ * log's decisions and replies; this class adds the observations of databases, participants and callers.
  */
 final class Checks {
 
-    /** What a caller was told of its transaction. */
+    /** The outcome that a caller received for its transaction. */
     enum Told {
         COMMITTED,
         ABORTED,
         UNKNOWN
     }
 
-    /** By the back-off five, and anew when an instance comes up, a node takes over or an operator wants it. */
+    /**
+     * The back-off allows five, and restarts when an instance comes up, a node becomes leader or an operator retries.
+     */
     private static final int MOST_ATTEMPTS_OF_A_SECOND = 8;
 
     private final World world;
@@ -74,7 +76,10 @@ final class Checks {
     private final Views views = new Views();
     private final Ledger ledger;
     private final Pace pace = new Pace();
-    /** Several, where the first call came twice, to different instances; the caller lists the one that it heard of. */
+    /**
+     * A branch has several holders if its first call reached different instances; the caller lists the one whose
+     * response it received.
+     */
     private final Map<BranchKey, Set<Service.Instance>> holders = new LinkedHashMap<>();
 
     private final Map<BranchKey, Set<BranchKey>> heldCalls = new LinkedHashMap<>();
@@ -98,7 +103,7 @@ final class Checks {
         }
     }
 
-    /** Whom the violation is about, if it is about one transaction. */
+    /** Returns the transaction that the violation concerns, if it concerns a single one. */
     @Nullable
     TransactionId suspect() {
         return suspect;
@@ -106,7 +111,7 @@ final class Checks {
 
     // The log.
 
-    /** A command has been committed and is applied for the first time. */
+    /** Checks a committed command when it is applied for the first time. */
     void applied(CoordinatorState before, Command command, Transition step) {
         TransactionId about = command instanceof Command.OfTransaction of ? of.id() : null;
         suspect = about;
@@ -128,13 +133,16 @@ final class Checks {
         see(before, command, step);
     }
 
-    /** The only one who has the list was promised that nothing was decided by any of its attempts (S23). */
+    /**
+     * Records that the only caller with the branch list was guaranteed that none of its attempts decided anything
+     * (S23).
+     */
     void promisedUndecided(TransactionId id) {
         promisedUndecided.add(id);
         undecidedStays(id);
     }
 
-    /** 503 promises that nothing was decided by the call: no entry of it may be under way, or more (S23). */
+    /** A 503 guarantees that the call decided nothing, so no entry of it may be in flight or committed (S23). */
     void certainlyNothing(Node node, long incarnation, TransactionId id) {
         require(
                 id,
@@ -142,7 +150,7 @@ final class Checks {
                 () -> "S23: refused for certain, with an entry under way: " + id);
     }
 
-    /** From now on it may be committed after all. */
+    /** Records a new attempt, after which the transaction may be committed after all. */
     void asksAgain(TransactionId id) {
         promisedUndecided.remove(id);
     }
@@ -193,9 +201,10 @@ final class Checks {
     }
 
     /**
-     * A replica has what the first one that applied had (S18), as far as these commands can have changed it.
+     * Checks that a replica's state equals that of the first replica to apply the entry (S18), as far as these commands
+     * can have changed it.
      *
-     * @param replies of the replica, which are known to be equal to those of the first one
+     * @param replies the replica's replies, which are known to equal those of the first replica
      */
     static void sameTouched(Raft.Committed first, List<Reply> replies, CoordinatorState here, long index) {
         CoordinatorState there = first.after();
@@ -218,13 +227,15 @@ final class Checks {
         }
     }
 
-    /** Whether the reply holds this very object: going through an equal one would take what is to be saved. */
+    /**
+     * Returns whether the reply holds this very object. A deep comparison would cost the time that this shortcut saves.
+     */
     @SuppressWarnings("ReferenceEquality")
     private static boolean isIn(Reply reply, @Nullable GlobalTransaction transaction) {
         return reply instanceof Reply.Accepted accepted && accepted.transaction() == transaction;
     }
 
-    /** R1, S13: what leaves a node has been decided, and applied there. */
+    /** R1, S13: a node sends only decisions that it has applied. */
     void sending(Node node, Delivery delivery) {
         TransactionId id = delivery.transaction();
         world.tell(id, () -> node.name() + " sends " + delivery);
@@ -245,7 +256,7 @@ final class Checks {
                 () -> "L11: " + attempts + " attempts within a second: " + delivery);
     }
 
-    /** A call over the network, whoever makes it. */
+    /** Returns the counter of network calls by all parties. */
     Pace pace() {
         return pace;
     }
@@ -263,7 +274,7 @@ final class Checks {
         }
     }
 
-    /** A participant in doubt is told something. */
+    /** Checks the outcome that a participant in doubt receives. */
     void inquiryAnswered(BranchInquiry inquiry, Outcome outcome) {
         world.tell(inquiry.transaction(), () -> inquiry + " is told " + outcome);
         suspect = inquiry.transaction();
@@ -289,14 +300,14 @@ final class Checks {
         return isStray ? Service.seenAs(Service.STRAY, branch) : branch;
     }
 
-    /** Whether no commit of this branch can ever be. */
+    /** Returns whether this branch can never be committed. */
     private boolean mayEnd(TransactionId id, BranchId branch) {
         Decided decided = oracle.decision(id);
         if (decided == null) {
             return world.raft.frontier().isForgotten(id);
         }
-        // What has committed everywhere may be forgotten; an inquiry that was late then hears an abort with nothing to
-        // end.
+        // A transaction that has committed everywhere may be forgotten. A late inquiry then receives an abort, with
+        // nothing left to roll back.
         boolean over =
                 real.real(id, branch) == Real.COMMITTED && world.raft.frontier().isForgotten(id);
         return over
@@ -319,7 +330,8 @@ final class Checks {
                 key.transaction(),
                 !abortAcknowledged.contains(key),
                 () -> "S11: prepared after its abort was acknowledged: " + key);
-        // Rolled back without its tombstone it is where it began: work of it that was under way may prepare once more.
+        // A branch rolled back without a tombstone is back in its initial state, so work in flight may prepare it
+        // again.
         require(
                 key.transaction(),
                 before != Real.COMMITTED && !tombstones.contains(key),
@@ -341,7 +353,7 @@ final class Checks {
         become(key, Real.COMMITTED);
     }
 
-    /** What was prepared is rolled back: by a decision and by nothing else (S10). */
+    /** Checks that a prepared branch is rolled back only because of a decision (S10). */
     void rolledBack(int database, BranchKey branch) {
         BranchKey key = Service.seenAs(database, branch);
         world.tell(key.transaction(), () -> "database " + database + " rolls back " + key);
@@ -375,7 +387,10 @@ final class Checks {
         }
     }
 
-    /** A fence row is deleted: never of an open transaction, nor a tombstone of one that is still remembered. */
+    /**
+     * Checks a deleted fence row: it is never a row of an open transaction, nor a tombstone of one that is still
+     * remembered.
+     */
     void purged(BranchKey key, FenceKind kind) {
         TransactionId id = key.transaction();
         world.tell(id, () -> "the " + kind + " row of " + key + " is purged");
@@ -421,8 +436,8 @@ final class Checks {
     // The participants.
 
     /**
-     * S4: a yes is the word of a database. It may have failed over in the moment between, and lost what it said; nobody can
-     * tell that from the moment after.
+     * S4: a yes vote must be backed by the database. The database may just have failed over and lost the branch, which
+     * is indistinguishable from a loss right after the vote.
      */
     void votesYes(Database database, BranchKey key) {
         require(
@@ -433,7 +448,7 @@ final class Checks {
                 () -> "S4: votes yes with nothing prepared: " + key);
     }
 
-    /** S6, S7: what is acknowledged has been done, and there is proof. */
+    /** S6, S7: an acknowledged order has been executed, and there is proof. */
     void participantAnswers(Service.Instance instance, Order order, BranchKey key, String word) {
         world.tell(key.transaction(), () -> order + " of " + key + " is answered " + word);
         Database database = instance.database();
@@ -458,7 +473,7 @@ final class Checks {
                 }
             }
             case "prepared" -> {
-                // What it saw may have been rolled back since, by a decision: then nobody counts its vote any more.
+                // A decision may have rolled the branch back since, in which case its vote no longer counts.
                 if (!mayEnd(seen.transaction(), seen.branch())) {
                     votesYes(database, key);
                 }
@@ -479,20 +494,20 @@ final class Checks {
         return at != null && world.agenda.now() - at <= Service.LONGEST_STEP;
     }
 
-    // What is held open.
+    // Held branches.
 
-    /** A branch is opened that stays open. */
+    /** Records a new held branch. */
     void held(BranchKey key, Service.Instance instance) {
         world.tell(key.transaction(), () -> instance.url() + " holds " + key);
         holders.computeIfAbsent(key, none -> new LinkedHashSet<>()).add(instance);
     }
 
-    /** A call is answered as carried out in a branch that stays open (S24). */
+    /** Checks a call that is reported as executed in a held branch (S24). */
     void heldCallAnswered(BranchKey branch, BranchKey call) {
         world.tell(branch.transaction(), () -> call + " is answered as part of " + branch);
         Real now = real.real(branch.transaction(), branch.branch());
-        // Aborted by another instance, of which its holder hears nothing: then nothing will come of the call, nor is it
-        // told so.
+        // Another instance may abort the branch without the holder's knowledge. The call then has no effect, and is not
+        // notified of that.
         require(
                 branch.transaction(),
                 now == Real.IDLE || now == Real.ABORTED || now == Real.LOST,
@@ -500,7 +515,7 @@ final class Checks {
         heldCalls.computeIfAbsent(branch, missing -> new LinkedHashSet<>()).add(call);
     }
 
-    /** A branch is committed, with the calls that were carried out in it. */
+    /** Checks the calls that were executed in a committed branch. */
     void committedCalls(Database.Work work) {
         Set<BranchKey> answered = heldCalls.getOrDefault(work.key, Set.of());
         Set<BranchKey> calls = new LinkedHashSet<>(work.calls);
@@ -518,7 +533,7 @@ final class Checks {
         calls.forEach(ledger::committed);
     }
 
-    /** R10: who holds a branch open is asked to prepare it, and nobody else. */
+    /** R10: only the instance that holds a branch receives the order to prepare it. */
     void asksForVotes(String base, List<dev.concordat.coordinator.dispatch.BranchKey> asked) {
         for (dev.concordat.coordinator.dispatch.BranchKey branch : asked) {
             Set<Service.Instance> known =
@@ -531,7 +546,7 @@ final class Checks {
         }
     }
 
-    /** L12: who holds a branch open is the first to hear of its abort, so that it ends at once. */
+    /** L12: the instance that holds a branch is the first to receive its abort, so that the branch ends immediately. */
     void tells(String base, Delivery delivery, boolean mayBeUnreachable) {
         BranchKey key = new BranchKey(delivery.transaction(), delivery.branch());
         Set<Service.Instance> known = holders.getOrDefault(key, Set.of());
@@ -544,7 +559,7 @@ final class Checks {
                 () -> "L12: another one is told first of the abort of what is held: " + delivery);
     }
 
-    /** L12: a voting round that could reach nobody else does not wait for an instance that is gone. */
+    /** L12: a voting round that has no other instance to call does not wait for one that is gone. */
     void roundEnded(long sinceRefused) {
         if (sinceRefused >= 0) {
             world.saw(CoverageGoal.HELD_ROUND_ENDED_SOON);
@@ -556,7 +571,7 @@ final class Checks {
         return holders.containsKey(new BranchKey(branch.transaction(), branch.branch()));
     }
 
-    /** What instances hold open. */
+    /** Returns the branches that instances hold open. */
     List<BranchKey> heldOpen() {
         List<BranchKey> open = new ArrayList<>();
         for (Service service : world.allServices()) {
@@ -568,9 +583,9 @@ final class Checks {
     // The callers.
 
     /**
-     * A caller is told how its transaction ended.
+     * Checks the outcome that a caller receives.
      *
-     * @param given every branch that it gave out
+     * @param given every branch that the caller issued
      */
     void told(TransactionId id, Told outcome, List<BranchId> given) {
         world.tell(id, () -> "the caller is told " + outcome);
@@ -578,8 +593,7 @@ final class Checks {
         boolean nothingToContradict =
                 outcome == Told.COMMITTED && given.stream().allMatch(branch -> real.real(id, branch) == Real.READ_ONLY);
         if (nothingToContradict) {
-            // Without an entry (protocol.md: What one transaction costs): whoever aborts it afterwards takes nothing
-            // back.
+            // This commit has no entry (protocol.md: What one transaction costs), so a later abort reverts nothing.
             world.saw(CoverageGoal.COMMITTED_AND_TOLD);
             return;
         }
@@ -602,7 +616,7 @@ final class Checks {
         }
     }
 
-    /** The same request was answered once more: never as if nothing had been decided (S15). */
+    /** Checks the response to a repeated request, which must never imply that nothing was decided (S15). */
     void repeated(TransactionId id, ServedAnswer answer) {
         Told before = told.get(id);
         if (before == null || before == Told.UNKNOWN || oracle.decision(id) == null) {
@@ -641,12 +655,12 @@ final class Checks {
         }
     }
 
-    /** A reader asks what has become of it. */
+    /** Records the start of a read of the transaction. */
     Views.Seen asksForAView(TransactionId id) {
         return views.begun(id);
     }
 
-    /** A reader is shown something (S14). */
+    /** Checks the view that a reader receives (S14). */
     void viewed(TransactionId id, Views.Seen oldest, ServedAnswer answer) {
         world.tell(id, () -> "a reader is shown " + answer);
         Decided decided = oracle.decision(id);
@@ -660,17 +674,17 @@ final class Checks {
         world.saw(CoverageGoal.VIEWED);
     }
 
-    /** A branch is asked to book this. */
+    /** Records the posting that a branch is requested to make. */
     void asked(BranchKey key, Ledger.Leg leg) {
         ledger.asked(key, leg);
     }
 
-    /** A branch of an audit is prepared, and has read all of its database. */
+    /** Records that a branch of an audit is prepared and has read its whole database. */
     void audits(BranchKey key, int database) {
         ledger.read(key, database);
     }
 
-    /** The sum that a committed audit has read through its own locks (S17). */
+    /** Checks the sum that a committed audit has read under its own locks (S17). */
     void audited(TransactionId id, long sum) {
         world.saw(CoverageGoal.AUDITED);
         suspect = id;
@@ -678,7 +692,7 @@ final class Checks {
         suspect = null;
     }
 
-    // The end.
+    // The end of the run.
 
     void drains() {
         draining = true;
@@ -688,7 +702,7 @@ final class Checks {
         return draining;
     }
 
-    /** What is prepared in any database. */
+    /** Returns the prepared branches of all databases. */
     List<BranchKey> inDoubt() {
         List<BranchKey> keys = new ArrayList<>();
         for (Service service : world.allServices()) {
@@ -701,7 +715,7 @@ final class Checks {
         return oracle.decision(id) != null;
     }
 
-    /** What keeps the simulation from being quiet, or null (L1 to L3, L10). */
+    /** Returns the reason why the simulation is not quiescent, or null (L1 to L3, L10). */
     @Nullable
     String unrest() {
         List<BranchKey> left = inDoubt();
@@ -728,7 +742,9 @@ final class Checks {
         return null;
     }
 
-    /** All is quiet: nothing is half done, nothing was made or lost, and all replicas agree. */
+    /**
+     * Checks the quiescent state: no transaction is half done, no money was created or lost, and all replicas agree.
+     */
     void settled() {
         for (Node node : world.nodes) {
             require(
@@ -756,7 +772,7 @@ final class Checks {
                 Stream.of(world.services).map(service -> service.database).toList(), everLost::contains);
     }
 
-    /** After the retention nothing is left but what an operator ended (L6). */
+    /** Checks that only transactions resolved by an operator remain after the retention (L6). */
     void forgotten() {
         int summaries = world.raft.frontier().table().summaries().size();
         require(summaries == 0, () -> "L6: never forgotten: " + summaries + " summaries");

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * What the requests of one process to the coordinators have in common: where it is, the node that they begin with, and
- * how often they may still double a slow one; where commits go in groups, also what waits for each node.
+ * The state shared by one process's requests to the coordinators: its network location, the node to try first, and the
+ * remaining budget for hedging slow requests. With grouped commits, it also holds the queue for each node.
  */
 final class Client {
 
@@ -46,12 +46,12 @@ final class Client {
         }
     }
 
-    /** A commit that shares its request with others, if others wait. */
+    /** Returns the transport for a commit that shares its request with other waiting commits. */
     Exchange.Way<Reply> together(CommitGroups.Commit commit) {
         return (node, timeout, isWanted, heard) -> groups[node.number].ask(commit, node, timeout, isWanted, heard);
     }
 
-    /** One request to one node, and what becomes of it. */
+    /** Sends one request to one node and reports the result. */
     <T> void send(Node node, long timeout, Exchange.Request<T> request, Exchange.Heard<T> heard) {
         world.network.call(
                 place,
@@ -72,14 +72,15 @@ final class Client {
 
                     @Override
                     public boolean mayBeDoubled() {
-                        // A copy would take from a refusal what it promises (S23); TCP makes none, nor does the client.
+                        // A duplicate would void the guarantee of a rejection (S23). Neither TCP nor the client creates
+                        // one.
                         return false;
                     }
 
                     @Override
                     public void silence() {
                         if (world.faults.breaksOffInTheBody()) {
-                            // The headers came in time and the rest never does: nobody says that it is over.
+                            // The headers arrived in time but the body never does, so the attempt never ends.
                             world.saw(CoverageGoal.ANSWER_NEVER_ENDED);
                         } else {
                             heard.ended(new RequestResult.Lost("no answer"), null);

@@ -12,28 +12,28 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The commits of one process that one node is asked for: carries out the starter's {@link GroupPlan} by events, as its class
- * of this name does with futures.
+ * Groups one process's commits for one node. It runs the starter's {@link GroupPlan} by events, as the starter's class
+ * of the same name does with futures.
  */
 final class CommitGroups {
 
-    /** As the starter looks whether anybody still waits for an answer, only later. */
+    /** The interval for checking whether any caller still waits for a response; longer than in the starter. */
     private static final long LOOK = 100;
 
-    /** Of one request; the bound on the size of a body is for unit tests. */
+    /** The length assumed for one commit in a request. Unit tests cover the limit on the body size. */
     private static final int LENGTH = 200;
 
-    /** The starter sends more only beside one that hangs. */
+    /** The starter sends more requests concurrently only if one hangs. */
     private static final int MOST_UNDER_WAY = 1;
 
     private final World world;
     private final Client client;
     private final GroupPlan<Waiting> plan;
 
-    /** What a group has of each transaction. */
+    /** One transaction's part of a group. */
     record Commit(TransactionId id, List<BranchSpec> branches) {}
 
-    /** What is answered to one of a group. */
+    /** The response for one transaction of a group. */
     record Part(TransactionId id, Node.Answer<Reply> answer) {}
 
     private record Waiting(Commit commit, Node node, long timeout, BooleanSupplier wanted, Exchange.Heard<Reply> heard)
@@ -69,7 +69,7 @@ final class CommitGroups {
         }
     }
 
-    /** On its way. */
+    /** A request in flight. */
     private final class Request {
 
         private final List<Waiting> group;
@@ -107,7 +107,7 @@ final class CommitGroups {
             world.agenda.after(longest + LOOK, this::look);
         }
 
-        /** An answer that never ends is given up when nobody waits for it any more. */
+        /** Abandons an unfinished response once no caller waits for it. */
         private void look() {
             if (!over && group.stream().noneMatch(Waiting::isWanted)) {
                 over(new RequestResult.Lost("given up"));

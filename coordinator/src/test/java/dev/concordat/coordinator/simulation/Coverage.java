@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** How often each sight and each point of death was come upon. */
+/** Counts how often each coverage goal and each crash point was reached. */
 final class Coverage {
 
     private final Map<CoverageGoal, Long> sights = new EnumMap<>(CoverageGoal.class);
@@ -28,12 +28,12 @@ final class Coverage {
         other.crashes.forEach((point, times) -> crashes.merge(point, times, Long::sum));
     }
 
-    /** After healing, a branch of which the decision was known has heard of it after so long (L2). */
+    /** Records how long after healing a branch with a known decision received it (L2). */
     void drained(long millis) {
         drains.merge(millis, 1L, Long::sum);
     }
 
-    /** Within so many milliseconds 99 of 100 branches in doubt have heard of their decision. */
+    /** Returns the p99 time, in milliseconds, until branches in doubt received their decision. */
     long drainOfMost() {
         long all = drains.values().stream().mapToLong(Long::longValue).sum();
         long seen = 0;
@@ -46,7 +46,7 @@ final class Coverage {
         return 0;
     }
 
-    /** What was never come upon. */
+    /** Returns the goals and crash points that were never reached. */
     List<String> missing() {
         List<String> missing = new ArrayList<>();
         for (CoverageGoal sight : CoverageGoal.values()) {

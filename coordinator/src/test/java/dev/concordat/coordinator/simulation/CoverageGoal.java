@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
-/** What a campaign must have come upon at least once, or it has not shown much. */
+/** The situations that a set of runs must reach at least once to be meaningful. */
 enum CoverageGoal {
     LEADER_CHANGED,
     LEADER_LOST_ITS_MAJORITY,

@@ -1,6 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
-/** Where a process can die: before and after every effect. Each of them must be reached by a campaign. */
+/** The points at which a process can crash: before and after every effect. A set of runs must reach each of them. */
 enum CrashPoint {
     NODE_BEFORE_APPEND,
     NODE_AFTER_APPEND,

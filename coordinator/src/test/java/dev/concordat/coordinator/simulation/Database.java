@@ -12,19 +12,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A PostgreSQL as the protocol sees it, by the facts measured on a real one: a failed transaction rolls back without a
- * word when it is prepared, prepared transactions and their locks survive a crash, the outcome of a statement whose
- * connection broke is unknown, slots run out, and a standby that was behind has lost some of what was prepared.
+ * Models PostgreSQL as the protocol sees it, based on behaviour measured on a real server: a failed transaction rolls
+ * back silently when it is prepared, prepared transactions and their locks survive a crash, the outcome of a statement
+ * whose connection broke is unknown, slots run out, and a lagging standby loses some prepared transactions.
  */
 final class Database {
 
     static final long INITIAL = 100;
     static final int MOST_ACCOUNTS = 12;
 
-    /** How a statement ended. */
+    /** The result of a statement. */
     enum Sql {
         DONE,
-        /** The connection broke: done or not. */
+        /** The connection broke, and the statement may or may not have been executed. */
         UNKNOWN,
         FAILED_TRANSACTION,
         UNIQUE_VIOLATION,
@@ -38,7 +38,7 @@ final class Database {
     static final class Work {
         final BranchKey key;
         final long[] deltas = new long[MOST_ACCOUNTS];
-        /** Of a branch that is held open, the calls that were carried out in it. */
+        /** For a held branch, the calls that were executed in it. */
         final List<BranchKey> calls = new ArrayList<>();
 
         private boolean failed;
@@ -54,12 +54,18 @@ final class Database {
             return open;
         }
 
-        /** Whether the one who works still has the connection; what was sent over it may be carried out nevertheless. */
+        /**
+         * Returns whether the application still has the connection. Statements already sent may be executed even if it
+         * does not.
+         */
         boolean isConnected() {
             return open && connected;
         }
 
-        /** A real one fails to say so when the transaction has failed; here only the guard of PREPARE notices. */
+        /**
+         * Returns whether the transaction has written. On a real server this query fails in a failed transaction; here
+         * only the guard of PREPARE detects that.
+         */
         boolean hasWritten() {
             return written;
         }
@@ -107,7 +113,7 @@ final class Database {
         return work;
     }
 
-    /** Takes a row and changes it, in this transaction only. */
+    /** Locks a row and changes it, visible in this transaction only. */
     Sql update(Work work, int account, long delta) {
         if (!work.open) {
             return Sql.UNKNOWN;
@@ -117,7 +123,7 @@ final class Database {
             return Sql.LOCK_NOT_AVAILABLE;
         }
         if (world.faults.rollsBackSilently()) {
-            // The application swallowed the error: nothing it did counts, and it does not know.
+            // The application swallowed the error, so it does not know that all its work is void.
             world.saw(CoverageGoal.WORK_ROLLED_BACK_SILENTLY);
             work.failed = true;
         }
@@ -135,21 +141,21 @@ final class Database {
         return sum;
     }
 
-    /** By the one who works, if it is still connected. */
+    /** Rolls back on the application's request, if it is still connected. */
     void rollBack(Work work) {
         if (work.connected) {
             abandon(work);
         }
     }
 
-    /** Whoever worked is gone, and with it the connection; what was sent before that may be carried out. */
+    /** Closes the connection of an application that is gone. Statements sent earlier may still be executed. */
     void hangUp(Work work) {
         if (work.connected) {
             abandon(work);
         }
     }
 
-    /** The plain commit of what should have written nothing. */
+    /** Commits directly a transaction that should have written nothing. */
     void commit(Work work) {
         if (work.written) {
             finish(work, FenceKind.WORK);
@@ -174,7 +180,7 @@ final class Database {
         }
     }
 
-    /** Fence row and PREPARE TRANSACTION in one batch. */
+    /** Inserts the fence row and runs PREPARE TRANSACTION in one batch. */
     Sql prepare(Work work, String gid) {
         if (!work.open) {
             return Sql.UNKNOWN;
@@ -193,7 +199,7 @@ final class Database {
                 }
             }
             default -> {
-                // On its way still while somebody looks for it.
+                // The statement is still in flight while another session checks for the branch.
                 work.connected = false;
                 world.agenda.after(world.between(20, 1_500), () -> {
                     if (work.open && prepareNow(work, gid) == Sql.DONE) {
@@ -296,7 +302,10 @@ final class Database {
         return breaks ? Sql.UNKNOWN : Sql.DONE;
     }
 
-    /** {@code LOCK_NOT_AVAILABLE} while somebody holds the key, {@code UNIQUE_VIOLATION} if a row is there. */
+    /**
+     * Inserts a tombstone. Returns {@code LOCK_NOT_AVAILABLE} while another transaction holds the key, and {@code
+     * UNIQUE_VIOLATION} if a row exists.
+     */
     Sql leaveTombstone(BranchKey key) {
         if (!up) {
             return Sql.UNKNOWN;
@@ -348,7 +357,7 @@ final class Database {
         return Math.max(0, clock() - branch.at());
     }
 
-    // What happens to it.
+    // Faults.
 
     void crash(long away) {
         if (!up) {
@@ -367,7 +376,7 @@ final class Database {
         up = true;
     }
 
-    /** The standby that takes over has not heard of some of the prepared transactions. */
+    /** Fails over to a standby that has not received some of the prepared transactions. */
     void failOver() {
         crash(world.between(100, 800));
         for (BranchKey key : List.copyOf(prepared.keySet())) {

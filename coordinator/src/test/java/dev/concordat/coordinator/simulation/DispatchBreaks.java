@@ -2,7 +2,7 @@ package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.dispatch.SteppedDispatcher;
 
-/** What the mutation breaks in a node's deliveries. */
+/** The faults that the mutation injects into a node's deliveries. */
 record DispatchBreaks(World world) implements SteppedDispatcher.Breaks {
 
     @Override

@@ -12,24 +12,24 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request to the coordinators on its way to an answer: carries out the starter's {@link RequestPlan} by events, as
- * its own exchange does by blocking. A connection that is refused or never made was not delivered, silence is a lost
- * answer, and any other answer is what the API makes of it.
+ * One request to the coordinators, including its retries. It runs the starter's {@link RequestPlan} by events, as the
+ * starter's exchange does by blocking. A refused or failed connection counts as not delivered, a timeout as a lost
+ * response, and any other response is mapped as by the API.
  *
- * @param <T> what an answer holds
+ * @param <T> the content of a response
  */
 final class Exchange<T> {
 
     private static final long LONGEST_OVERRUN = 1_001;
 
     /**
-     * How it ended.
+     * The result of the exchange.
      *
-     * @param answer that it ended with; null if there was none to go by
+     * @param answer the final response; null if there was no usable one
      */
     record Result<T>(RequestResult reply, Node.@Nullable Answer<T> answer) {
 
-        /** What a node answered for good; null if it is a problem, or there was no answer. */
+        /** Returns the value of a node's final response; null for a problem or if there was no response. */
         @Nullable
         T value() {
             return answer == null ? null : answer.value();
@@ -39,7 +39,7 @@ final class Exchange<T> {
             return answer != null;
         }
 
-        /** What the one who asked for a commit or an abort reads out of it. */
+        /** Returns the result as the sender of a commit or abort interprets it. */
         CommitReply read() {
             return CommitReply.of(
                     reply, ignored -> understood(Objects.requireNonNull(answer).served()));
@@ -50,17 +50,17 @@ final class Exchange<T> {
         }
     }
 
-    /** What is asked of whichever node. */
+    /** A request that any node can handle. */
     interface Request<T> {
         void at(Node node, Consumer<Node.Answer<T>> reply);
     }
 
-    /** How such a request gets to one node, and what HTTP makes of the answer. */
+    /** Transports a request to one node and maps the response to its HTTP form. */
     interface Way<T> {
         void to(Node node, long timeout, BooleanSupplier isWanted, Heard<T> heard);
     }
 
-    /** How an attempt ended; never called if nobody says that it is over. */
+    /** Receives the result of an attempt. It is not called for an attempt that never ends. */
     interface Heard<T> {
         void ended(RequestResult reply, Node.@Nullable Answer<T> answer);
     }
@@ -104,7 +104,11 @@ final class Exchange<T> {
         follow(plan.begin(world.agenda.nanos()), null);
     }
 
-    /** @param heard the answer that led to this step, if one did */
+    /**
+     * Executes a step of the plan.
+     *
+     * @param heard the response that led to this step, if any
+     */
     private void follow(Step step, Node.@Nullable Answer<T> heard) {
         if (step instanceof Step.Ask ask) {
             ask(ask);
@@ -154,7 +158,7 @@ final class Exchange<T> {
         follow(world.is(Mutation.TAKES_A_LATER_REFUSAL_FOR_CERTAIN) ? hasty(step, reply) : step, answer);
     }
 
-    /** As if the last answer were the whole truth. */
+    /** Ends the exchange on the last result alone, ignoring earlier attempts. */
     private static Step hasty(Step step, RequestResult last) {
         boolean lost = step instanceof Step.End ending && ending.reply() instanceof RequestResult.Lost;
         return last instanceof RequestResult.Answered || (lost && last instanceof RequestResult.NotDelivered)

@@ -3,8 +3,8 @@ package dev.concordat.coordinator.simulation;
 import java.util.SplittableRandom;
 
 /**
- * Which faults this seed has, and how many: a swarm, since a run with everything at once never gets far enough for some
- * of it. All of it ends when the simulation heals.
+ * Selects the kinds and rates of faults for a seed. This is swarm testing: a run with all faults enabled never gets far
+ * enough to reach some of them. All faults stop when the simulation heals.
  */
 final class Faults {
 
@@ -16,7 +16,7 @@ final class Faults {
     private final SplittableRandom random;
     private boolean healed;
 
-    /** Out of a thousand. */
+    /** Per thousand. */
     private final int loss;
 
     private final int doubled;
@@ -80,7 +80,7 @@ final class Faults {
         return happens(refusal);
     }
 
-    /** A request, or one commit of several in it. */
+    /** Returns whether to reject a request, or one of its commits, as overload. */
     boolean refusesForLoad() {
         return happens(3 * refusal);
     }
@@ -93,7 +93,7 @@ final class Faults {
         return happens(5);
     }
 
-    /** A few crashes at named points in one run; more would leave nothing to see. */
+    /** Allows a few crashes at named points per run. With more, the run would make no progress. */
     boolean crashes() {
         if (crashesLeft > 0 && happens(crash)) {
             crashesLeft--;
@@ -102,7 +102,7 @@ final class Faults {
         return false;
     }
 
-    /** How long a message takes; now and then far longer than anybody waits. */
+    /** Returns the delay of a message, which is occasionally far longer than any timeout. */
     long delay() {
         if (happens(slow)) {
             return random.nextLong(50, random.nextInt(8) == 0 ? 9_000 : 1_500);

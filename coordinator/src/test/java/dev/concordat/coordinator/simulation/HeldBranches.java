@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The local transactions that one instance holds open, in its memory: one for each global transaction, under the branch of
- * the call that opened it. Who may work in one, and what it votes, is the starter's ({@link Conversation}); it dies with
- * the process.
+ * The local transactions that one instance holds open in memory: one per global transaction, under the branch of the
+ * call that opened it. The starter's {@link Conversation} decides which call may use one and how it votes. They are
+ * lost when the process dies.
  */
 final class HeldBranches {
 
     private static final int REPEATED = 99;
 
-    /** What a call is answered with: whose branch it is part of, and who holds that. */
+    /** The response to a call: the branch that the call belongs to, and the instance that holds it. */
     record Item(BranchId branch, String instance) {}
 
     private static final class Held {
@@ -56,7 +56,7 @@ final class HeldBranches {
         this.instance = instance;
     }
 
-    /** What can be gone on with or prepared, for the checks. */
+    /** Returns the branches that can be continued or prepared, for the checks. */
     List<BranchKey> open() {
         List<BranchKey> open = new ArrayList<>();
         for (Held held : all.values()) {
@@ -67,7 +67,7 @@ final class HeldBranches {
         return open;
     }
 
-    /** The database notices that the process is gone. */
+    /** Lets the database detect that the process is gone. */
     void die() {
         all.values().forEach(held -> {
             if (held.work.isOpen()) {
@@ -97,7 +97,7 @@ final class HeldBranches {
         all.put(key.transaction(), held);
         world.checks.held(key, instance);
         instance.after(timeout, () -> {
-            // Remembered: a call that comes again does not open it again.
+            // The entry is kept, so that a repeated call does not reopen the branch.
             if (!world.is(Mutation.HOLDS_A_BRANCH_BEYOND_ITS_DEADLINE) && held.talk.end("its time is up")) {
                 world.saw(CoverageGoal.HELD_ENDED_BY_ITS_DEADLINE);
                 service.database.rollBack(held.work);
@@ -133,7 +133,7 @@ final class HeldBranches {
     private void update(
             Held held, Service.Task task, Conversation.Worker worker, int attempts, Consumer<Service.Done> reply) {
         if (world.faults.breaksStatement()) {
-            // Between two calls: the database rolls back, and the next statement finds out.
+            // The connection breaks between two calls: the database rolls back, and the next statement detects that.
             service.database.hangUp(held.work);
         }
         boolean over = held.talk.over() != null;
@@ -153,7 +153,7 @@ final class HeldBranches {
             held.work.calls.add(key);
             answer(held, key, reply);
         } else {
-            // Undone to its savepoint: what earlier calls have written stays, and this one has nothing.
+            // Rolled back to its savepoint: the writes of earlier calls remain, and this call has none.
             world.saw(held.work.isOpen() ? CoverageGoal.LOCK_NOT_GOT : CoverageGoal.HELD_CONNECTION_LOST);
             refuse(task, reply);
         }
@@ -177,9 +177,9 @@ final class HeldBranches {
     }
 
     /**
-     * The end of a branch that is held here: prepared once, or rolled back at once.
+     * Ends a branch that is held here: prepares it once, or rolls it back immediately.
      *
-     * @param voted told the vote of what was held, or null if the order is to be settled by what the database has
+     * @param voted receives the held branch's vote, or null if the order must be settled from the database's state
      */
     void order(Order order, BranchKey key, Consumer<@Nullable Vote> voted) {
         Held held = all.get(key.transaction());
@@ -204,7 +204,10 @@ final class HeldBranches {
         }
     }
 
-    /** The vote is asked of another one, who is no more: what is held here under these names is not what is meant. */
+    /**
+     * Refuses branches whose vote was requested from an instance that no longer exists. Branches held here under those
+     * names are different ones.
+     */
     void refuse(List<BranchKey> keys) {
         for (BranchKey key : keys) {
             Held held = all.get(key.transaction());
@@ -215,7 +218,10 @@ final class HeldBranches {
         }
     }
 
-    /** What is refused leaves its tombstone, as any other branch that is asked in vain: it is settled by the database. */
+    /**
+     * Prepares the branch. A refused branch is settled through the database, and leaves a tombstone like any other that
+     * cannot be prepared.
+     */
     private void prepare(Held held, Consumer<@Nullable Vote> voted) {
         switch (held.talk.ask()) {
             case Conversation.Asked.Voted before ->

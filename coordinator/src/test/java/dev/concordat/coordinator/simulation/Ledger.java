@@ -14,12 +14,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * What every branch was asked to book, and which of it was committed: the balances must follow from it, and every
- * transaction has all of its legs or none (S16, S17). Only what a database has lost may be missing.
+ * Records the posting requested from every branch, and which postings were committed. The balances must match them, and
+ * every transaction has all of its legs or none (S16, S17). Only legs that a database has lost may be missing.
  */
 final class Ledger {
 
-    /** Of one branch. */
+    /** The posting of one branch. */
     record Leg(int database, int account, long amount) {}
 
     private final int accounts;
@@ -27,12 +27,16 @@ final class Ledger {
     private final Set<BranchKey> committed = new LinkedHashSet<>();
     private final Map<TransactionId, Map<BranchKey, Set<BranchKey>>> audits = new TreeMap<>();
 
-    /** @param accounts in each database */
+    /**
+     * Creates an empty ledger.
+     *
+     * @param accounts the number of accounts in each database
+     */
     Ledger(int accounts) {
         this.accounts = accounts;
     }
 
-    /** A branch is asked for this, maybe again. */
+    /** Records a posting requested from a branch, possibly again. */
     void asked(BranchKey key, Leg leg) {
         if (leg.amount() != 0) {
             legs.put(key, leg);
@@ -45,7 +49,7 @@ final class Ledger {
         }
     }
 
-    /** A branch of an audit has read every account of a database, and holds them. */
+    /** Records that a branch of an audit has read and locked every account of a database. */
     void read(BranchKey key, int database) {
         Set<BranchKey> seen = new LinkedHashSet<>();
         for (BranchKey booked : committed) {
@@ -57,11 +61,11 @@ final class Ledger {
                 .put(key, seen);
     }
 
-    /** What an audit that is committed has read (S17). */
+    /** Checks the sum that a committed audit has read (S17). */
     void audited(TransactionId id, long sum, Predicate<BranchKey> wasLost) {
         Map<BranchKey, Set<BranchKey>> reads = audits.getOrDefault(id, Map.of());
         if (reads.keySet().stream().anyMatch(wasLost)) {
-            // Its locks went with it: what came between its two looks, it could not keep out.
+            // The lost branch's locks were lost too, so it could not block changes between the audit's two reads.
             return;
         }
         Set<BranchKey> seen = new LinkedHashSet<>();
@@ -72,7 +76,7 @@ final class Ledger {
         transactions(seen).forEach(each -> whole(each, seen, wasLost, "S17: an audit has read a part of "));
     }
 
-    /** All is quiet. */
+    /** Checks the balances once the simulation is quiescent. */
     void settled(List<Database> databases, Predicate<BranchKey> wasLost) {
         for (Database database : databases) {
             for (int account = 0; account < accounts; account++) {
@@ -96,7 +100,7 @@ final class Ledger {
         return ids;
     }
 
-    /** All legs are there, and make up nothing. */
+    /** Checks that all legs are present and sum to zero. */
     private void whole(TransactionId id, Set<BranchKey> found, Predicate<BranchKey> wasLost, String otherwise) {
         Set<BranchKey> all = new LinkedHashSet<>();
         legs.keySet().forEach(key -> {

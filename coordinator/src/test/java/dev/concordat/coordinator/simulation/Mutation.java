@@ -4,7 +4,7 @@ import dev.concordat.coordinator.transaction.Core;
 import dev.concordat.coordinator.transaction.Mutant;
 import org.jspecify.annotations.Nullable;
 
-/** One thing broken on purpose, in the log, a node, a participant or a caller. A campaign must notice each of them. */
+/** Deliberate bugs in the log, a node, a participant or a caller. The simulation must detect each of them. */
 enum Mutation {
     // The log.
     ANSWERS_BEFORE_A_MAJORITY_HAS_IT("S9"),
@@ -73,7 +73,7 @@ enum Mutation {
     TAKES_A_LOST_COMMIT_FOR_UNDECIDED("S23"),
     TAKES_AN_UNKNOWN_OUTCOME_FOR_A_REFUSAL("S23"),
     TAKES_ONE_REFUSAL_FOR_THE_WHOLE_GROUP("S23"),
-    // The core: the same breaks as the random runs have.
+    // The state machine: the same mutants as in the random runs.
     FORGETS_AN_UNACKNOWLEDGED_COMMIT("R7", Mutant.FORGETS_AN_UNACKNOWLEDGED_COMMIT),
     FORGETS_WHAT_AN_OPERATOR_RESOLVED("R7", Mutant.FORGETS_WHAT_AN_OPERATOR_RESOLVED),
     LETS_THE_LAST_DECISION_WIN("S2", Mutant.LETS_THE_LAST_DECISION_WIN),
@@ -103,12 +103,15 @@ enum Mutation {
         this.core = core;
     }
 
-    /** The property that this breaks, as {@link dev.concordat.coordinator.transaction.Violated} names it. */
+    /**
+     * Returns the property that this mutation violates, as {@link dev.concordat.coordinator.transaction.Violated} names
+     * it.
+     */
     String noticedBy() {
         return noticedBy;
     }
 
-    /** The core of a simulation with this mutation. */
+    /** Returns the state machine for a simulation with this mutation. */
     static Core coreOf(@Nullable Mutation mutation) {
         return mutation == null || mutation.core == null ? Core.PRODUCTION : mutation.core;
     }

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Messages between places, each of which may be lost, doubled, late or out of order, and ways that are cut. */
+/** A simulated network in which messages can be lost, duplicated, delayed or reordered, and links can be cut. */
 final class Network {
 
     static final int NODES = 3;
@@ -43,7 +43,7 @@ final class Network {
         }
     }
 
-    /** One message; arrives or does not. Doubled are calls, by whoever takes them. */
+    /** Sends one message, which may be lost. Only calls are duplicated, at the receiver. */
     void send(int from, int to, Runnable arrival) {
         if (cut[from][to] || world.faults.losesMessage()) {
             world.saw(CoverageGoal.MESSAGE_LOST);
@@ -59,28 +59,28 @@ final class Network {
         });
     }
 
-    /** How a call can end for the caller. */
+    /** Receives the result of a call. */
     interface Caller<T> {
         void answered(T answer);
 
-        /** It did not arrive: nobody listens there, or there is no way. */
+        /** The call did not arrive: nothing listens at the address, or there is no route. */
         void refused();
 
-        /** Nothing was heard in time. */
+        /** No response arrived in time. */
         void silence();
 
-        /** Whether the call may be carried out twice. */
+        /** Returns whether the call may be executed twice. */
         default boolean mayBeDoubled() {
             return true;
         }
     }
 
-    /** A call over the network; the caller hears exactly once how it ended. */
+    /** Makes a call over the network. The caller receives exactly one result. */
     <T> void call(
             int from, int to, BooleanSupplier isUp, long timeout, Consumer<Consumer<T>> server, Caller<T> caller) {
         world.checks.pace().called(world.agenda.now());
         if (world.oneIn(4) && isOutOfReach(from, to)) {
-            // No pooled connection, and none to be had: the request never leaves.
+            // There is no pooled connection and none can be opened, so the request is never sent.
             world.saw(CoverageGoal.NO_CONNECTION);
             world.agenda.after(
                     Math.min(timeout, CONNECT_TIMEOUT), timeout <= CONNECT_TIMEOUT ? caller::silence : caller::refused);
@@ -94,7 +94,7 @@ final class Network {
             }
             Consumer<T> reply = answer -> send(to, from, () -> end(over, () -> caller.answered(answer)));
             if (caller.mayBeDoubled() && world.faults.doublesMessage()) {
-                // Only what has arrived once: a connection that was refused never delivers later.
+                // Only a request that has arrived is duplicated: a refused connection never delivers later.
                 world.saw(CoverageGoal.MESSAGE_DOUBLED);
                 world.agenda.after(world.faults.delay(), () -> {
                     if (isUp.getAsBoolean()) {

@@ -44,7 +44,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** A coordinator node: dies, and comes back with a snapshot and the log. */
+/** A simulated coordinator node, which can crash and restart from a snapshot and the log. */
 final class Node implements InstantSource, SteppedCoordinator.Schedule {
 
     private static final Duration PATIENCE = Duration.ofMillis(1_500);
@@ -58,14 +58,14 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
     }
 
     /**
-     * What a node answers.
+     * A node's response.
      *
-     * @param served what HTTP carries of it
-     * @param value that it is about, such as the reply of the core; null if the request failed
+     * @param served its HTTP form
+     * @param value its content, such as the state machine's reply; null if the request failed
      */
     record Answer<T>(ServedAnswer served, @Nullable T value) {}
 
-    /** One life, with everything that a crash takes with it. */
+    /** One process incarnation, with all state that a crash destroys. */
     private static final class Life {
         final NodeLog log;
         final SteppedCoordinator coordinator;
@@ -184,7 +184,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         return loses;
     }
 
-    /** Whatever it planned dies with it. */
+    /** Returns a schedule whose events are dropped when this incarnation crashes. */
     private SteppedCoordinator.Schedule scheduleOfThisLife() {
         long mine = incarnation;
         return new SteppedCoordinator.Schedule() {
@@ -235,7 +235,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         return Instant.ofEpochMilli(millis());
     }
 
-    /** The wall clock of this node, which may be wrong. */
+    /** Returns this node's wall clock, which may be wrong. */
     @Override
     public long millis() {
         return World.START + world.agenda.now() + clockOffset;
@@ -265,7 +265,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         return up;
     }
 
-    /** Nothing is to be delivered, proposed or answered (L6). */
+    /** Returns whether no delivery, proposal or response is pending (L6). */
     boolean isIdle() {
         return life.log.isIdle() && life.deadlines.isIdle() && life.dispatcher.isIdle();
     }
@@ -296,7 +296,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         applied(life.log.size());
     }
 
-    /** It leads in earnest once it has applied what came before it. */
+    /** A leader becomes ready once it has applied the entries of earlier terms. */
     void applied(long size) {
         if (believesToLead && !ready && size >= readyFrom) {
             ready = true;
@@ -335,7 +335,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         return false;
     }
 
-    /** Dies, and comes back after a while. */
+    /** Crashes the node, and restarts it after the given time. */
     void crash(long away) {
         if (!up) {
             return;
@@ -366,7 +366,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         life.log.hear();
     }
 
-    // What can be asked of it.
+    // Incoming requests.
 
     private <T> SteppedCoordinator.Answer<T> to(Function<T, ServedAnswer> served, Consumer<Answer<T>> reply) {
         return new SteppedCoordinator.Answer<>(
@@ -381,7 +381,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         }
     }
 
-    /** Whether the API does not take the request, by the clock of this node. */
+    /** Returns whether the API rejects the request because of this node's clock. */
     private <T> boolean isTurnedAway(TransactionId id, Consumer<Answer<T>> reply) {
         ServedAnswer refusal = ServedAnswer.atTheDoor(this, id);
         if (refusal != null) {
@@ -418,12 +418,12 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
                 }));
     }
 
-    /** With all votes, so that nobody is asked for one. */
+    /** Commits with all votes, so that no voting round is needed. */
     void commit(CommitGroups.Commit commit, Consumer<Answer<Reply>> reply) {
         commit(commit.id(), commit.branches(), Caller.VOTING, reply);
     }
 
-    /** Several in one request: each is decided as if it had come by itself, and the answer waits for the last one. */
+    /** Handles several commits in one request. Each is decided independently, and the response waits for the last. */
     void commits(List<CommitGroups.Commit> commits, Consumer<Answer<List<CommitGroups.Part>>> reply) {
         if (number == world.older) {
             answer(reply, new Answer<>(ServedAnswer.of(Problem.NOT_FOUND.because("no such path")), null));
@@ -496,7 +496,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         return new BranchInquiry(inquiry.transaction(), inquiry.branch(), inquiry.expired(), null);
     }
 
-    /** Answers in the order of the inquiries. */
+    /** Returns the outcomes in the order of the inquiries. */
     void outcomes(List<BranchInquiry> inquiries, Consumer<Answer<List<Outcome>>> reply) {
         for (BranchInquiry inquiry : inquiries) {
             if (isTurnedAway(inquiry.transaction(), reply)) {
@@ -518,7 +518,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
                         answer.failed()));
     }
 
-    // What it asks of participants.
+    // Calls to participants.
 
     private void deliver(String base, List<Delivery> deliveries, Consumer<CallResult> then) {
         deliveries.forEach(delivery -> world.checks.sending(this, delivery));
@@ -548,7 +548,9 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         return delivery.holder() != null && !base.equals(Service.urlOf(delivery.participant(), delivery.holder()));
     }
 
-    /** The first time in this life: before that it cannot know that the one who holds the branch is out of reach. */
+    /**
+     * Checks a delivery. Before its first attempt, an incarnation cannot know that the branch's holder is unreachable.
+     */
     private void tells(String base, Delivery delivery) {
         Instance holder = holderOf(delivery);
         boolean first = life.told.add(new BranchKey(delivery.transaction(), delivery.branch()));
@@ -588,7 +590,7 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
         }
     }
 
-    /** Since when a round has heard nothing of those who hold branches but that nobody listens there. */
+    /** Tracks since when a round has received only refused connections from the holders of its branches. */
     private void watch(List<BranchKey> asked, long begin, CallResult result) {
         for (BranchKey branch : asked) {
             if (world.checks.isHeld(branch)) {

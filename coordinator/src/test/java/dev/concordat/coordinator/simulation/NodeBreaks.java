@@ -2,7 +2,7 @@ package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.runtime.SteppedCoordinator;
 
-/** What the mutation breaks in a node's flows. */
+/** The faults that the mutation injects into a node's flows. */
 record NodeBreaks(World world) implements SteppedCoordinator.Breaks {
 
     @Override

@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The log as one life of one node has it: what it has applied, and what it waits for. */
+/** The log as one incarnation of a node sees it: the applied entries and the pending appends and reads. */
 final class NodeLog implements ReplicatedLog {
 
     private static final long APPEND_PATIENCE = 1_200;
@@ -41,7 +41,11 @@ final class NodeLog implements ReplicatedLog {
 
     private record Reading(long from, CompletableFuture<CoordinatorState> answer) {}
 
-    /** @param applied entries that the state contains */
+    /**
+     * Creates the log of an incarnation.
+     *
+     * @param applied the number of entries that the state contains
+     */
     NodeLog(World world, Node node, long incarnation, CoordinatorState state, long applied, LogObserver observer) {
         this.world = world;
         this.node = node;
@@ -51,12 +55,12 @@ final class NodeLog implements ReplicatedLog {
         this.observer = observer;
     }
 
-    /** Nobody waits for an entry or for a state. */
+    /** Returns whether no append or read is pending. */
     boolean isIdle() {
         return waiting.isEmpty() && readings.isEmpty();
     }
 
-    /** How many entries have been applied. */
+    /** Returns the number of applied entries. */
     long size() {
         return applied;
     }
@@ -199,7 +203,7 @@ final class NodeLog implements ReplicatedLog {
         }
     }
 
-    /** There may be something to apply. */
+    /** Signals that there may be entries to apply. */
     void hear() {
         boolean follows = node.number != world.raft.leader();
         boolean tooLate = world.is(Mutation.FOLLOWER_NEVER_CATCHES_UP) && follows && world.raft.size() - applied > 6;
@@ -282,7 +286,7 @@ final class NodeLog implements ReplicatedLog {
         return replayed;
     }
 
-    /** What no deposed leader may do. */
+    /** Applies an entry without a quorum, which a deposed leader must never do. */
     void applyAlone(LogEntry entry) {
         List<Reply> replies = new ArrayList<>();
         for (Command command : entry.commands()) {

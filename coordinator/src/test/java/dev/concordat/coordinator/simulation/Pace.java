@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How many calls are made over the network in each second, by whoever it is: L11 forbids a stampede. */
+/** Counts the network calls of all parties per second, because L11 forbids a retry storm. */
 final class Pace {
 
     private static final int SECOND = 1_000;
@@ -22,7 +22,7 @@ final class Pace {
         bySecond[second]++;
     }
 
-    /** Calls in a span of whole seconds. */
+    /** Returns the number of calls in a span of whole seconds. */
     int between(long from, long to) {
         int sum = 0;
         for (int second = (int) (from / SECOND); second < Math.min(to / SECOND, bySecond.length); second++) {
@@ -31,7 +31,7 @@ final class Pace {
         return sum;
     }
 
-    /** That node tells that branch its decision; how many times it has in this second. */
+    /** Records that the node delivers to the branch, and returns how often it has done so in this second. */
     int told(String node, BranchKey branch, long now) {
         long second = now / SECOND;
         if (second != current) {

@@ -23,8 +23,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delivery by polling: the leader's production channels, the relay between nodes, and instances whose polls, orders and results are
- * lost, duplicated and late. An instance polls only while orders are coming, so that a quiet run has no events.
+ * Simulates delivery by polling: the leader's production channels, the relay between nodes, and instances whose polls,
+ * orders and results are lost, duplicated and late. An instance polls only while orders are coming, so that a quiet run
+ * has no events.
  */
 final class Polling {
 
@@ -109,7 +110,7 @@ final class Polling {
         if (to.isUp()) {
             pollers.computeIfAbsent(to.url(), url -> new Poller(to)).wake(bound);
         } else {
-            // The poll that it had open when it died.
+            // The order went to the poll that the instance had open when it died.
             channel.disconnected(order.id());
         }
     }

@@ -83,7 +83,7 @@ final class Purger {
                 then);
     }
 
-    /** What {@code OutcomeController} returns. */
+    /** Returns the response that {@code OutcomeController} would send. */
     private List<BranchOutcome> response(
             List<BranchInquiry> inquiries, @Nullable List<Outcome> outcomes, CoordinatorState state) {
         List<BranchOutcome> response = new ArrayList<>();

@@ -19,9 +19,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the port {@link dev.concordat.coordinator.log.ReplicatedLog} promises of the log, and nothing more: one order of
- * committed entries that is never lost. A leader can change with entries under way, which then survive it or do not; a
- * deposed leader does not know it yet; nodes apply when they hear of it. How Raft does that is not modelled.
+ * Models the guarantees of {@link dev.concordat.coordinator.log.ReplicatedLog} and nothing more: one order of committed
+ * entries that is never lost. The leader can change with entries in flight, which may or may not survive; a deposed
+ * leader may not know that yet; nodes apply entries when they learn of them. The Raft algorithm itself is not modelled.
  */
 final class Raft {
 
@@ -29,7 +29,7 @@ final class Raft {
     private static final int NOBODY = -1;
     private static final int PATIENCE_IN_TICKS = 2;
 
-    /** A committed entry as its bytes are read, and what applying it returned. */
+    /** A committed entry as decoded from its bytes, and the result of applying it. */
     record Committed(LogEntry entry, List<Reply> replies, List<Effect> effects, CoordinatorState after) {}
 
     private final World world;
@@ -57,7 +57,7 @@ final class Raft {
         return committed.get((int) index);
     }
 
-    /** The state after every entry that is committed, whether or not a node has applied it. */
+    /** Returns the state after all committed entries, whether or not any node has applied them. */
     CoordinatorState frontier() {
         return frontier;
     }
@@ -84,7 +84,7 @@ final class Raft {
                 this::tick);
     }
 
-    /** One that died and came back leads no more, however soon that was. */
+    /** A node that crashed and restarted is no longer the leader, however quick the restart. */
     private boolean leads() {
         return world.nodes[leader].isUp() && world.nodes[leader].believesToLead() && hasMajority(leader);
     }
@@ -99,7 +99,7 @@ final class Raft {
         return reached > Network.NODES / 2;
     }
 
-    /** For whatever reason, another node takes over. */
+    /** Makes another node the leader, for no particular reason. */
     void changeLeader() {
         depose();
         electAnyone();
@@ -110,7 +110,7 @@ final class Raft {
         leader = NOBODY;
         ticksWithoutMajority = 0;
         if (old != NOBODY) {
-            // It hears of that late, and goes on as if it led.
+            // The old leader learns of the change late, and acts as the leader until then.
             world.agenda.after(world.between(0, 2_500), () -> {
                 if (leader != old) {
                     world.nodes[old].deposed();
@@ -154,11 +154,11 @@ final class Raft {
     }
 
     /**
-     * A node that takes itself for the leader is asked to append. What it appends are the bytes with its clock behind them
-     * (R4), as {@code Intake} makes them.
+     * Proposes an entry at a node that believes that it is the leader. The node appends the bytes followed by its
+     * timestamp (R4), as {@code Intake} does.
      *
-     * @param bytes of an entry
-     * @return why it does not; null if it does, or believes so
+     * @param bytes the encoded entry
+     * @return the reason for a rejection; null if the node appends the entry or believes that it does
      */
     LogRefusedException.@Nullable Reason propose(int at, ByteBuffer bytes) {
         if (at != leader) {
@@ -189,7 +189,7 @@ final class Raft {
         return newWork ? LogRefusedException.Reason.NO_SPACE : LogRefusedException.Reason.UNAVAILABLE;
     }
 
-    /** Read once for all nodes, as reading is pure. */
+    /** Decodes the entry once for all nodes, because decoding is pure. */
     private LogEntry stamped(int at, ByteBuffer bytes) {
         byte[] clock = EntryCodec.timeStamp(new LogTime(world.nodes[at].millis()));
         ByteBuffer stamped = ByteBuffer.allocate(bytes.remaining() + clock.length)
@@ -235,7 +235,10 @@ final class Raft {
         }
     }
 
-    /** Whether this life of that node has proposed to commit the transaction, and it was done or may be yet. */
+    /**
+     * Returns whether this incarnation of the node proposed to commit the transaction, in an entry that is or may yet
+     * be committed.
+     */
     boolean hasProposalOf(String node, long incarnation, TransactionId id) {
         return underWay.stream().anyMatch(entry -> isOf(entry, node, incarnation) && indexOfCommit(entry, id) >= 0)
                 || committed.stream()
@@ -258,7 +261,7 @@ final class Raft {
         return -1;
     }
 
-    /** Whether a reader at that node can be sure of the present, having asked whoever leads. */
+    /** Returns whether the leader confirms that a read at this node is up to date. */
     boolean confirmsLeadership(int node) {
         return node == leader && world.nodes[node].isReady() && hasMajority(node);
     }

@@ -35,16 +35,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant: one database and the instances in front of it. The branch book, the plans of its steps and the branch machine
- * are the starter's, and so is what a local transaction ends in ({@link PreparePlan}) and what is asked about branches in
- * doubt ({@link RecoveryPlan}).
+ * A simulated participant: one database and its instances. It uses the starter's branch registry, step plans and branch
+ * machine, including the end of a local transaction ({@link PreparePlan}) and inquiries about in-doubt branches ({@link
+ * RecoveryPlan}).
  */
 final class Service {
 
-    /** From one look at the database to the next step. */
+    /** The longest time between a database read and the next step. */
     static final long LONGEST_STEP = 3;
 
-    /** Gets what was meant for another service, under the same branch, and is in nobody's list. */
+    /**
+     * The service that receives requests meant for another service, under the same branch, and is in no branch list.
+     */
     static final int STRAY = Network.SERVICES;
 
     private static final long PHASE_TWO_PATIENCE = 1_000;
@@ -68,7 +70,7 @@ final class Service {
         this.number = number;
         this.name = nameOf(number);
         this.owner = new Gid.Owner("concordat", name);
-        // One of them asks about a single branch in each call, so that a round has several.
+        // One service inquires about a single branch per call, so that a round has several calls.
         this.bounds = new RecoveryPlan.Bounds(GRACE, number == 0 ? 1 : Limits.MAX_INQUIRIES);
         this.database = new Database(world, number);
         this.purger = new Purger(world, this, owner);
@@ -81,12 +83,12 @@ final class Service {
         return new ParticipantName("bank-" + service);
     }
 
-    /** Of its first instance. */
+    /** Returns the URL of the service's first instance. */
     static String urlOf(ParticipantName name) {
         return url(name.value().charAt(name.value().length() - 1) - '0', 0);
     }
 
-    /** Of one instance by its name. */
+    /** Returns the URL of the named instance. */
     static String urlOf(ParticipantName name, String instance) {
         return url(name.value().charAt(name.value().length() - 1) - '0', instance.charAt(1) - '0');
     }
@@ -101,7 +103,10 @@ final class Service {
         return world.services[service].instances.get(instance);
     }
 
-    /** What the checks call a branch of this service, as two services may have one of the same name. */
+    /**
+     * Returns the key that the checks use for a branch of this service, because two services may have branches of the
+     * same name.
+     */
     static BranchKey seenAs(int service, BranchKey key) {
         return service == STRAY ? new BranchKey(key.transaction(), key.branch().child(STRAY_CHILD)) : key;
     }
@@ -110,7 +115,7 @@ final class Service {
         return instances.get(world.random.nextInt(instances.size()));
     }
 
-    /** What a business call is to do. */
+    /** The work of a business call. */
     record Task(
             TransactionId id,
             BranchId branch,
@@ -122,9 +127,9 @@ final class Service {
             long timeout) {}
 
     /**
-     * What it answers.
+     * The response to a business call.
      *
-     * @param item of a call whose branch stays open
+     * @param item set for a call whose branch is held
      */
     record Done(BranchesHeader header, long sum, HeldBranches.@Nullable Item item) {
         Done(BranchesHeader header, long sum) {
@@ -132,7 +137,7 @@ final class Service {
         }
     }
 
-    /** One process. */
+    /** One process of the service. */
     final class Instance {
 
         private final int index;
@@ -150,7 +155,7 @@ final class Service {
             this.held = new HeldBranches(world, Service.this, this);
         }
 
-        /** Of one life, where branches are held: who comes back has nothing of them. */
+        /** Returns the instance id. With held branches it is unique per incarnation, because a restart loses them. */
         String id() {
             return "i" + index + (world.holds ? "-" + incarnation : "");
         }
@@ -159,12 +164,12 @@ final class Service {
             return Service.url(number, index);
         }
 
-        /** Whether a node could reach it as far as the process itself is concerned, and it has what it held. */
+        /** Returns whether the process is up and still holds the branch, regardless of the network. */
         boolean holds(BranchKey key) {
             return up && held.open().contains(key);
         }
 
-        /** Dies, and never comes back. */
+        /** Crashes the instance permanently. */
         void vanish() {
             world.saw(CoverageGoal.INSTANCE_VANISHED);
             gone = true;
@@ -176,7 +181,7 @@ final class Service {
         }
 
         int place() {
-            // The stray one lives beside another.
+            // The stray service shares the network location of another.
             return Network.service(Math.min(number, Network.SERVICES - 1));
         }
 
@@ -309,7 +314,7 @@ final class Service {
             }
         }
 
-        /** The work calls another service, inside its own branch. */
+        /** Calls another service from within this branch. */
         private void callOn(Task task, BranchRegistry book, Runnable then) {
             BranchId child = book.openCall();
             Service other = world.services[1 - number];
@@ -370,13 +375,13 @@ final class Service {
             });
         }
 
-        /** The vote of what was held open until now. */
+        /** Computes the vote of a branch that was held until now. */
         void vote(Database.Work work, long deadline, Consumer<Vote> done) {
             PreparePlan plan = new PreparePlan(owner, work.key);
             vote(plan, plan.start(), work, deadline, done);
         }
 
-        /** What the starter's {@code LocalBranch} does by JDBC. */
+        /** Simulates the JDBC steps of the starter's {@code LocalBranch}. */
         private void vote(
                 PreparePlan plan, PreparePlan.Step step, Database.Work work, long deadline, Consumer<Vote> done) {
             switch (step) {
@@ -440,7 +445,11 @@ final class Service {
 
         // Phase two.
 
-        /** @param meant the instance that was to be asked; null if any can answer */
+        /**
+         * Executes an order.
+         *
+         * @param meant the instance that the order is addressed to; null if any instance can execute it
+         */
         void carryOut(
                 Verb verb,
                 @Nullable String meant,
@@ -459,7 +468,7 @@ final class Service {
             if (isAnother) {
                 world.saw(CoverageGoal.HELD_ASKED_OF_A_SUCCESSOR);
                 if (!world.is(Mutation.PREPARES_WHAT_ANOTHER_LIFE_WAS_ASKED_FOR)) {
-                    // It may have opened a branch of this name anew, for a request that came a second time.
+                    // This instance may have reopened a branch of this name for a duplicate request.
                     held.refuse(keys);
                 }
             }
@@ -471,7 +480,7 @@ final class Service {
             });
         }
 
-        /** All at once; whoever waits for them is told in time what is done by then. */
+        /** Settles all branches concurrently. At the timeout, the caller receives the results that are ready. */
         private void carryOut(Order order, List<BranchKey> branches, Consumer<List<BranchResult>> then) {
             List<BranchResult> results = new ArrayList<>();
             int[] open = {branches.size()};
@@ -546,7 +555,7 @@ final class Service {
             });
         }
 
-        /** What came of the move; null if nobody knows. */
+        /** Performs the action and returns its result; null if the outcome is unknown. */
         private PhaseTwoPlan.@Nullable Effect perform(BranchAction move, BranchKey key) {
             boolean commits = move instanceof BranchAction.CommitPrepared;
             boolean rollsBack = move instanceof BranchAction.RollBackPrepared;
@@ -611,7 +620,7 @@ final class Service {
                     : new BranchResult(key.transaction().value(), key.branch().value(), word, null);
         }
 
-        /** Asks about branches that have waited. */
+        /** Inquires about branches that have been in doubt for a while. */
         private void recover() {
             if (!database.isUp() || world.is(Mutation.NEVER_INQUIRES)) {
                 recoverLater();
@@ -628,7 +637,7 @@ final class Service {
             return new RecoveryPlan.Waiting(gid.key(), Duration.ofMillis(database.age(branch)), gid.timeout());
         }
 
-        /** What the starter's {@code InDoubtResolver} does by blocking. */
+        /** Simulates the blocking steps of the starter's {@code InDoubtResolver}. */
         private void follow(RecoveryPlan plan, RecoveryPlan.Step step) {
             switch (step) {
                 case RecoveryPlan.Step.Ask ask -> inquire(plan, ask.inquiries());
@@ -658,7 +667,7 @@ final class Service {
                     });
         }
 
-        /** What no participant may do (R8). */
+        /** Decides unilaterally, which a participant must never do (R8). */
         private void decideAlone(BranchInquiry waiting) {
             BranchKey key = new BranchKey(waiting.transaction(), waiting.branch());
             if (waiting.expired() && world.is(Mutation.ROLLS_BACK_AFTER_ITS_TIMEOUT)) {
@@ -683,7 +692,7 @@ final class Service {
             return told;
         }
 
-        /** One round after the other. */
+        /** Schedules the next recovery round, so that rounds run sequentially. */
         private void recoverLater() {
             after(world.between(1_500, 3_000) * (world.checks.isDraining() ? 3 : 1), this::recover);
         }

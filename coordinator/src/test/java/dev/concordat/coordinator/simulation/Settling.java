@@ -10,12 +10,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What must come to its end after healing, each by a bound of its own (rules.md, liveness). They count from when somebody
- * leads: how long that takes is L4, and chance in this model.
+ * Checks the liveness properties of rules.md after healing, each with its own time limit. The limits count from when
+ * there is a leader. The time until then is L4, and is random in this model.
  */
 final class Settling {
 
-    /** How often it is to be looked at. */
+    /** The interval between checks. */
     static final long TICK = 250;
 
     private static final long LED = 20_000;
@@ -23,7 +23,7 @@ final class Settling {
     private static final long RESOLVED = 30_000;
     static final long CAUGHT_UP = 10_000;
 
-    /** The longest timeout of a transaction, and the time to hear of it. */
+    /** The longest transaction timeout, plus the time to learn of it. */
     private static final long HELD = 9_000;
 
     private final World world;
@@ -43,7 +43,11 @@ final class Settling {
         this.level = healed;
     }
 
-    /** @param ahead whether log time is ahead of true time, for which deadlines wait */
+    /**
+     * Checks the time limits.
+     *
+     * @param ahead whether log time is ahead of true time, which delays deadlines
+     */
     void look(boolean ahead) {
         long now = world.agenda.now();
         List<BranchKey> open = world.checks.heldOpen();

@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One seed: a storm in which transactions are made while everything fails, then healing and a bounded drain, then
+ * The run of one seed: a storm in which transactions run under faults, then healing and a bounded drain, then
  * forgetting.
  */
 final class Simulation {
 
     private static final long STORM = 12_000;
 
-    /** So long log time that is ahead is waited for. */
+    /** How long to wait for true time to catch up with log time. */
     private static final long PATIENCE = 45_000;
 
     private static final long TWO_HOURS = 7_200_000;
@@ -38,16 +38,16 @@ final class Simulation {
     /** All transactions begin within this. */
     private static final long BUSY = STORM * 3 / 4;
 
-    /** Those whose commits are to meet begin within this. */
+    /** Transactions whose commits should coincide begin within this. */
     private static final long CROWD = 40;
 
-    /** Over the network, of one transaction when nothing is wrong; the mean of many seeds without faults. */
+    /** Network calls per transaction without faults; the mean of many fault-free seeds. */
     private static final int STEADY_CALLS = 10;
 
-    /** The same where branches are held open, as there are more business calls and a voting round. */
+    /** The same with held branches, which need more business calls and a voting round. */
     private static final int STEADY_CALLS_HOLDING = 14;
 
-    /** After forgetting nodes must have nothing left to do, at some moment within this (L6). */
+    /** After forgetting, the nodes must be idle at some moment within this (L6). */
     private static final long EMPTY = 2_000;
 
     private static final Duration LIFETIME = Duration.ofSeconds(75);
@@ -58,10 +58,10 @@ final class Simulation {
     private final boolean straying;
     private int transactions;
 
-    /** In one of so many seeds requests go astray, so that the others stay as they are. */
+    /** Requests are misrouted in one of this many seeds, which leaves the others unchanged. */
     private static final int STRAYING = 64;
 
-    /** In one of so many seeds branches are held open, so that the others stay as they are. */
+    /** Branches are held in one of this many seeds, which leaves the others unchanged. */
     private static final int HOLDING = 8;
 
     /** Fences are purged in two of this many seeds, which leaves the others unchanged. */
@@ -82,13 +82,13 @@ final class Simulation {
         world.purgesUntil = Math.floorMod(seed, PURGING) >= PURGING - 2 ? Long.MAX_VALUE : 0;
     }
 
-    /** What a run came to: a fingerprint of all that happened, and how much that was. */
+    /** The result of a run: a fingerprint of all events, and the numbers of events and entries. */
     record Run(long hash, int events, long entries) {}
 
     /**
      * Runs one seed.
      *
-     * @throws AssertionError for whatever went wrong, naming the property, the seed, and how to see it again
+     * @throws AssertionError for any failure, naming the property, the seed, and how to replay it
      */
     static Run run(long seed, Coverage coverage) {
         try {
@@ -99,15 +99,15 @@ final class Simulation {
     }
 
     /**
-     * Runs one seed with something broken.
+     * Runs one seed with a mutation.
      *
-     * @throws Violated if that is noticed; anything else that is thrown is no notice of it
+     * @throws Violated if the mutation is detected; any other exception does not count as detection
      */
     static Run run(long seed, Mutation mutation, Coverage coverage) {
         return new Simulation(seed, mutation, coverage, false).play();
     }
 
-    /** The same seed once more, in words: the trace of the transaction that it is about. */
+    /** Replays the seed with tracing, and returns an error with the trace of the affected transaction. */
     private static AssertionError explained(long seed, Throwable violation) {
         String trace = "";
         Simulation again = new Simulation(seed, null, new Coverage(), true);
@@ -154,7 +154,7 @@ final class Simulation {
         Command policy = new Command.AdoptPolicy(new Policy(LIFETIME, retention));
         adopt(policy);
         if (world.holds) {
-            // The level from which on the log knows of instances that hold branches.
+            // Raise the feature level to one that supports held branches.
             raise(0);
         }
         for (Service service : world.allServices()) {
@@ -219,7 +219,7 @@ final class Simulation {
         }
     }
 
-    /** One instance of two goes for good. */
+    /** Removes one of two instances permanently. */
     private void vanish() {
         for (Service service : world.services) {
             if (service.instances.size() > 1) {
@@ -259,7 +259,7 @@ final class Simulation {
         return world.nodes[world.random.nextInt(Network.NODES)];
     }
 
-    /** One fault that is not a matter of single messages or statements. */
+    /** Injects one fault that affects more than a single message or statement. */
     private void strike() {
         switch (world.random.nextInt(10)) {
             case 0, 1, 2 -> partition();
@@ -365,7 +365,7 @@ final class Simulation {
             }
             settling.look(isLogTimeAhead() && !forced);
             if (!forced && isLogTimeAhead() && world.agenda.now() > healed + PATIENCE) {
-                // Too far: let it come to pass at once.
+                // Log time is too far ahead to wait for, so move the clocks forward now.
                 forced = true;
                 for (Node node : world.nodes) {
                     node.setClock(TWO_HOURS);
@@ -377,8 +377,9 @@ final class Simulation {
     }
 
     /**
-     * The backlog is no stampede: never more calls than twice what the same transactions cost when nothing is wrong; three
-     * times at first, while clients that lost an answer in the storm ask on until their time is up.
+     * Checks that draining the backlog causes no retry storm: at most twice the calls that the same transactions need
+     * without faults. Three times is allowed at first, while clients that lost a response in the storm retry until
+     * their timeout.
      */
     private void trampled() {
         for (long from = STORM; from < world.agenda.now(); from += BUSY) {
@@ -390,7 +391,10 @@ final class Simulation {
         }
     }
 
-    /** Nothing is kept for what has ended: deliveries, proposals and waiting callers; now and then time is written. */
+    /**
+     * Checks that finished transactions leave no deliveries, proposals or waiting callers. Time entries are still
+     * written occasionally.
+     */
     private void emptied() {
         long end = world.agenda.now() + EMPTY;
         while (!Stream.of(world.nodes).allMatch(Node::isIdle)) {
@@ -399,17 +403,22 @@ final class Simulation {
         }
     }
 
-    /** A leader's clock was, and log time waits for all others: it costs liveness, and nothing else (R4). */
+    /**
+     * Returns whether a leader's fast clock moved log time ahead. Log time then waits for the other clocks, which
+     * affects only liveness (R4).
+     */
     private boolean isLogTimeAhead() {
         return lead() > 1_000;
     }
 
-    /** By how much log time is ahead of true time. */
+    /** Returns how far log time is ahead of true time. */
     private long lead() {
         return world.raft.frontier().now().millis() - World.START - world.agenda.now();
     }
 
-    /** An operator looks at what is stuck: tries again, and then ends it by what is found (S20). */
+    /**
+     * Acts as an operator on stuck transactions: retries them, and then resolves them by their actual outcome (S20).
+     */
     private void operate() {
         List<Command> orders = new ArrayList<>();
         for (TransactionId id : world.raft.frontier().table().unfinished()) {
@@ -440,7 +449,7 @@ final class Simulation {
                 "operator");
     }
 
-    /** Time passes; callers that were told nothing may still ask again. */
+    /** Lets time pass. Callers that received no outcome may still retry. */
     private void forget() {
         long end = world.agenda.now() + retention.toMillis() + FORGET;
         world.purgesUntil = Math.min(world.purgesUntil, end - AFTER_PURGING);
@@ -460,7 +469,7 @@ final class Simulation {
         world.checks.settled();
     }
 
-    /** A caller that comes back late may have had something written at this very moment. */
+    /** Waits for all nodes to catch up, because a late caller may just have caused an entry. */
     private void levelled() {
         long end = world.agenda.now() + Settling.CAUGHT_UP;
         while (!Stream.of(world.nodes).allMatch(node -> node.log().size() == world.raft.size())) {

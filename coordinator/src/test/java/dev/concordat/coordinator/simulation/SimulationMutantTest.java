@@ -19,11 +19,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Teeth: a campaign that let something broken pass would prove nothing. What is broken must be noticed by the property
- * that it breaks; other properties may notice it too and do not count, and whatever else is thrown fails the test. Each
- * is looked for at the seed where the table of docs/testing.md says that it is noticed. If it is not, it is searched for from
- * seed 0 on, and the test fails with the row to write: a search in every build would cost minutes. {@code
- * -Dsimulation.search=true}, and the profile soak, search for all.
+ * Checks that the simulation detects every mutation, because otherwise it would prove nothing. A mutation must be
+ * detected by the property that it violates. Detection by other properties does not count, and any other exception
+ * fails the test.
+ *
+ * <p>Each mutation runs at the seed listed in the table of docs/testing.md. If it is not detected there, the test
+ * searches from seed 0 and fails with the row to write, because searching in every build would take minutes. {@code
+ * -Dsimulation.search=true} and the soak profile search for all mutations.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationMutantTest {
@@ -55,7 +57,7 @@ class SimulationMutantTest {
     @ParameterizedTest
     @Execution(ExecutionMode.SAME_THREAD)
     @EnumSource(Mutation.class)
-    void whatIsBrokenIsNoticed(Mutation mutation) {
+    void simulationDetectsTheMutation(Mutation mutation) {
         Map<String, Integer> others = new TreeMap<>();
         Row row = TABLE.get(mutation.name());
         if (!SEARCH && row != null && isNoticed(mutation, row.seed(), others)) {
@@ -73,12 +75,12 @@ class SimulationMutantTest {
     }
 
     @Test
-    void whatIsLookedAtFirstIsWithinTheSeedsThatAreSearched() {
+    void documentedSeedsAreWithinTheSearchRange() {
         assertThat(TABLE.values()).allMatch(row -> row.seed() < MOST_SEEDS);
     }
 
     @Test
-    void theTableSaysByWhatEachIsNoticed() {
+    void tableNamesThePropertyThatDetectsEachMutation() {
         Map<String, String> table = new TreeMap<>();
         TABLE.forEach((mutation, row) -> table.put(mutation, row.noticedBy()));
         Map<String, String> pinned = new TreeMap<>();

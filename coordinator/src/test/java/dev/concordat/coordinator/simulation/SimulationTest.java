@@ -12,19 +12,20 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * The campaign. {@code -Dsimulation.seeds=N} runs that many, {@code -Dsimulation.first=N} begins elsewhere, {@code
- * -Dsimulation.seed=N} replays one. One thread, as it runs beside the tests that wait, or {@code -Dsimulation.threads=N}.
+ * Runs the simulation over many seeds. {@code -Dsimulation.seeds=N} runs that many, {@code -Dsimulation.first=N} sets
+ * the first seed, and {@code -Dsimulation.seed=N} replays one. It uses one thread, because it runs alongside the tests
+ * that wait; {@code -Dsimulation.threads=N} changes that.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
 
-    /** In every build. Below this many seeds, not even what is usual need have happened. */
+    /** The number of seeds in every build. With fewer, even common coverage goals may be missed. */
     private static final int USUAL = 2_000;
 
-    /** From here on everything happens within {@link #USUAL} seeds; elsewhere the rarest may take ten times as many. */
+    /** From this seed on, {@link #USUAL} seeds reach every goal; elsewhere the rarest may take ten times as many. */
     private static final int FIRST = 1_000;
 
-    /** Within this many seeds everything has happened, however rare. */
+    /** This many seeds reach every goal, however rare. */
     private static final int ENOUGH = 20_000;
 
     private static final int STEP = 1_000;
@@ -32,7 +33,7 @@ class SimulationTest {
     private static final int POLLING_SHARE = 4;
 
     @Test
-    void noFaultBreaksAPromise() throws InterruptedException {
+    void noFaultViolatesAProperty() throws InterruptedException {
         Long seed = Long.getLong("simulation.seed");
         if (seed != null) {
             System.out.println("seed " + seed + ": " + Simulation.run(seed, new Coverage()));
@@ -44,7 +45,8 @@ class SimulationTest {
         Coverage coverage = campaign(first, seeds);
         // Negative seeds deliver by polling instead of callbacks.
         coverage.add(campaign(-first - seeds / POLLING_SHARE, seeds / POLLING_SHARE));
-        // What was not come upon yet is rare, or gone. More seeds tell, up to as many as always sufficed.
+        // A missing goal is either rare or unreachable. Run more seeds to find out, up to the number that has always
+        // sufficed.
         for (; seeds >= USUAL && seeds < ENOUGH && !coverage.missing().isEmpty(); seeds += STEP) {
             System.out.println("after " + seeds + " seeds not come upon yet: " + coverage.missing());
             coverage.add(campaign(first + seeds, STEP));

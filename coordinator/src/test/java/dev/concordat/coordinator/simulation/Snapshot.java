@@ -17,7 +17,11 @@ final class Snapshot {
     private final byte[] bytes;
     private final long size;
 
-    /** @param size entries that the state contains */
+    /**
+     * Encodes the state.
+     *
+     * @param size the number of entries that the state contains
+     */
     Snapshot(CoordinatorState state, long size) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(ROOM);
         try {
@@ -36,17 +40,17 @@ final class Snapshot {
         this.size = size;
     }
 
-    /** How many entries it contains. */
+    /** Returns the number of entries that the snapshot contains. */
     long size() {
         return size;
     }
 
-    /** The same bytes, taken for a later moment than they are of. */
+    /** Returns the same bytes, labelled with a later log position than they represent. */
     Snapshot mislabelled() {
         return new Snapshot(this, size + 1);
     }
 
-    /** What a node makes of the bytes (S18). */
+    /** Returns the state that a node restores from the bytes (S18). */
     CoordinatorState restored(Core core) {
         CoordinatorState restored;
         try {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A fingerprint of all that happened, always; and in words, only when somebody will read them. */
+/** Records a run: always as a fingerprint of all events, and as text only on request. */
 final class Trace {
 
     private static final int MOST_LINES = 400;
@@ -32,14 +32,18 @@ final class Trace {
         return hash;
     }
 
-    /** @param id whom it is about; null if it concerns everybody, such as a crash */
+    /**
+     * Records an event as text.
+     *
+     * @param id the affected transaction; null if the event affects all, such as a crash
+     */
     void tell(@Nullable TransactionId id, Supplier<String> text) {
         if (inWords) {
             lines.add(new Line(agenda.now(), id, text.get()));
         }
     }
 
-    /** What concerned this transaction, the last events of it. */
+    /** Returns the last events that affected this transaction. */
     String about(@Nullable TransactionId id) {
         List<Line> chosen = lines.stream()
                 .filter(line -> id == null || line.id() == null || line.id().equals(id))

@@ -10,12 +10,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What readers have seen of each transaction, whoever they were and whichever node they asked: a view that begins after
- * another one has ended shows no earlier state, and never the other decision (S14).
+ * Tracks the views of each transaction across all readers and nodes. A read that begins after another has ended shows
+ * no earlier state, and never the other decision (S14).
  */
 final class Views {
 
-    /** In the order in which a transaction goes through them; it may leave some out. */
+    /** The phases in the order in which a transaction passes them; it may skip some. */
     enum Phase {
         UNKNOWN,
         ACTIVE,
@@ -24,30 +24,30 @@ final class Views {
         FORGOTTEN
     }
 
-    /** What one reader saw. */
+    /** The state that one reader saw. */
     record Seen(Phase phase, @Nullable Decision decision) {
         private static final Seen NOTHING = new Seen(Phase.UNKNOWN, null);
     }
 
     private final Map<TransactionId, Seen> latest = new TreeMap<>();
 
-    /** A reader asks from now on: what it sees must not be older than this. */
+    /** Starts a read, and returns the oldest state that it may see. */
     Seen begun(TransactionId id) {
         return latest.getOrDefault(id, Seen.NOTHING);
     }
 
-    /** Somebody was told the decision, which a view that begins now must show. */
+    /** Records that a client received the decision, which every later read must show. */
     void told(TransactionId id, Decision decision) {
         raise(id, new Seen(Phase.DECIDED, decision));
     }
 
     /**
-     * A view has ended.
+     * Checks a completed read.
      *
-     * @param oldest what it may show at the oldest
-     * @param decision in the log by now
+     * @param oldest the oldest state that it may show
+     * @param decision the decision now in the log
      * @param isKnown whether the log still knows the transaction
-     * @return why it is wrong; null if it is not
+     * @return the reason why the view is wrong; null if it is correct
      */
     @Nullable
     String ended(TransactionId id, Seen oldest, ServedAnswer answer, @Nullable Decision decision, boolean isKnown) {
@@ -88,7 +88,7 @@ final class Views {
         }
         return switch (ProblemType.slugOf(answer.type())) {
             case "transaction-unknown" -> Seen.NOTHING;
-            // What was never decided is called so by its age, and by the clock of one node.
+            // A transaction that was never decided is reported as forgotten by its age, according to one node's clock.
             case "outcome-forgotten" -> oldest.decision() == null ? null : new Seen(Phase.FORGOTTEN, null);
             default -> null;
         };

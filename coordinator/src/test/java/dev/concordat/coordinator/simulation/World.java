@@ -11,16 +11,16 @@ import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that the parts of one simulation have in common. */
+/** The state that all parts of one simulation share. */
 final class World {
 
-    /** What every right clock shows when the simulation begins. */
+    /** The time on every correct clock when the simulation begins. */
     static final long START = 1_750_000_000_000L;
 
-    /** The newest one. */
+    /** The newest feature level. */
     static final int LEVEL = 3;
 
-    /** In one of so many seeds commits go in groups, so that the others stay as they are. */
+    /** Commits are grouped in one of this many seeds, which leaves the others unchanged. */
     private static final int GROUPING = 8;
 
     final Agenda agenda = new Agenda();
@@ -33,31 +33,31 @@ final class World {
     final Core core;
     final Raft raft;
 
-    /** How orders travel in negative seeds; null in the others, which use callbacks. */
+    /** The transport for orders in negative seeds; null in the others, which use callbacks. */
     final @Nullable Polling polling;
 
-    /** What a new cluster begins with: three of four at the newest level. */
+    /** The initial state of the cluster, at the newest level in three of four seeds. */
     final CoordinatorState first;
 
     final Node[] nodes = new Node[Network.NODES];
     final Service[] services = new Service[Network.SERVICES];
-    /** Where this seed has requests go astray, the service that gets them. */
+    /** The service that receives misrouted requests, if this seed has any. */
     @Nullable
     Service stray;
 
-    /** Whether there are transactions whose branches stay open, in this seed. */
+    /** Whether this seed has transactions with held branches. */
     boolean holds;
 
     /** Fences are purged until this time; 0 in a seed without purging. */
     long purgesUntil;
 
-    /** Whether callers are in one process whose commits go in groups, in this seed. */
+    /** Whether, in this seed, the callers share one process that groups its commits. */
     final boolean groups;
 
-    /** In each database: few are contended, and more let commits meet. */
+    /** Accounts per database: few cause contention, and more let commits coincide. */
     final int accounts;
 
-    /** The node of a build that does not know groups; none if negative. */
+    /** The node whose older version does not support grouped commits; negative for none. */
     int older = -1;
 
     private final @Nullable Mutation mutation;
@@ -100,7 +100,7 @@ final class World {
         return all;
     }
 
-    /** Whether this is what is broken on purpose. */
+    /** Returns whether this is the active mutation. */
     boolean is(Mutation broken) {
         return mutation == broken;
     }

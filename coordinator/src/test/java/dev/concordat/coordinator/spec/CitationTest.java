@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Whatever code and pages cite can be looked up in this repository. */
+/** Checks that every citation in code and documentation resolves within this repository. */
 class CitationTest {
 
     private static final Path ROOT =
@@ -29,12 +29,12 @@ class CitationTest {
     /** Names of rules, properties, invariants and rows of the fault matrix. */
     private static final Pattern CODE = Pattern.compile("\\b([ABCDFHIKLMNPRST])([0-9]{1,2})\\b");
 
-    /** No row, but a database that applications have in their tests. */
+    /** Not a row of the fault matrix, but a database that applications use in their tests. */
     private static final String DATABASE = "H2";
 
     private static final Pattern RANGE = Pattern.compile("\\b([A-Z])([0-9]{1,2}) to ([A-Z])([0-9]{1,2})\\b");
 
-    /** Comments, and names at the beginning of what a violation says. */
+    /** Matches comments, and rule names at the start of a violation message. */
     private static final Pattern COMMENT = Pattern.compile("/\\*.*?\\*/|//[^\\n]*|\"[A-Z][0-9]{1,2}: ", Pattern.DOTALL);
 
     private static final Pattern PAGE = Pattern.compile("\\b([a-z]+\\.md)(?: ([0-9])|: ([A-Z][\\w ]+?)[.)])");
@@ -44,7 +44,7 @@ class CitationTest {
 
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*[a-z](?:IT|Test))(?:\\.(\\w+))?`");
 
-    /** Documents that were never part of the repository, each with the number of a section or as a file. */
+    /** Matches documents that were never part of the repository, cited with a section number or as a file. */
     private static final Pattern OUTSIDE = Pattern.compile(
             "\\b(DESIGN|CONTRACT|RELIABILITY|STYLE|SPRING|RAFT)(\\.md| [0-9A-Z][0-9.]*\\b)" + "|reliability plan");
 
@@ -77,7 +77,7 @@ class CitationTest {
     }
 
     @Test
-    void everySectionThatCodeCitesIsThere() throws IOException {
+    void everySectionThatCodeCitesExists() throws IOException {
         List<String> missing = new ArrayList<>();
         for (Path file : texts()) {
             if (file.toString().endsWith(".java") && !file.endsWith("CitationTest.java")) {
@@ -92,9 +92,9 @@ class CitationTest {
         assertThat(missing).isEmpty();
     }
 
-    /** Decisions are never edited, so they may name what has another name by now. */
+    /** Decision records are exempt: they are never edited, so they may use outdated names. */
     @Test
-    void everyTestThatAPageNamesIsThere() throws IOException {
+    void everyTestThatAPageNamesExists() throws IOException {
         List<String> missing = new ArrayList<>();
         List<Path> files = texts();
         for (Path page : files) {
@@ -134,7 +134,7 @@ class CitationTest {
         return text.contains("## " + cited.group(3)) || text.contains("**" + cited.group(3) + "**");
     }
 
-    /** What the first column of a table of the two pages names. */
+    /** Returns the names in the first table column of the two pages. */
     private static Set<String> defined() throws IOException {
         Set<String> names = new TreeSet<>();
         for (String page : List.of("rules.md", "protocol.md")) {
@@ -159,7 +159,7 @@ class CitationTest {
         return names;
     }
 
-    /** Of Java only what people read, as names such as N1 are peers in tests. */
+    /** Returns the text to scan. For Java that is only the prose, because tests use names such as N1 for peers. */
     private static String citing(Path file) throws IOException {
         String text = Files.readString(file);
         if (!file.toString().endsWith(".java")) {
@@ -175,7 +175,7 @@ class CitationTest {
         return text.replaceAll("\\n\\s*\\* ", " ");
     }
 
-    /** What is built is not looked into: other modules change it meanwhile. */
+    /** Skips build output, which other modules change concurrently. */
     private static List<Path> texts() throws IOException {
         List<Path> texts = new ArrayList<>();
         Files.walkFileTree(ROOT, new SimpleFileVisitor<>() {

@@ -1,4 +1,4 @@
-/** Holds pages and code together. */
+/** Tests that keep documentation and code consistent. */
 @NullMarked
 package dev.concordat.coordinator.spec;
 

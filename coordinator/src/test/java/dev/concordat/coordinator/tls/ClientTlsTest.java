@@ -48,13 +48,13 @@ class ClientTlsTest {
         trust().checkClientTrusted(read(client.certificatePem()), "EC");
     }
 
-    /** Not what tests beside this one say. */
+    /** Excludes the output of concurrently running tests. */
     private static Stream<String> refusals(CapturedOutput output) {
         return output.getOut().lines().filter(line -> line.contains("Rejected a certificate"));
     }
 
     @Test
-    void whoIsRefusedIsNamedWithTheReasonInOneLine(CapturedOutput output) {
+    void logsARejectedClientAndTheReasonInOneLine(CapturedOutput output) {
         assertThatCode(() -> show(CALLERS.certify("bank-a"))).doesNotThrowAnyException();
         assertThat(refusals(output)).isEmpty();
 

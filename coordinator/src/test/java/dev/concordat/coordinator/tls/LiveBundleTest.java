@@ -13,7 +13,7 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
-/** What an operator may get wrong about a bundle, and what changes while a node runs. */
+/** Tests misconfigured SSL bundles, and bundle changes while a node runs. */
 class LiveBundleTest {
 
     private static final Authority AUTHORITY = Authority.named("cluster");
@@ -43,7 +43,7 @@ class LiveBundleTest {
     }
 
     @Test
-    void aNameThatNobodyDefinedIsRefusedWithThoseThatThereAre() {
+    void rejectsAnUndefinedBundleAndListsTheDefinedOnes() {
         bundles.registerBundle("web", bundle(NODE, AUTHORITY));
 
         assertThatThrownBy(() -> LiveBundle.ofMembers(bundles, "members", null))
@@ -51,13 +51,13 @@ class LiveBundleTest {
     }
 
     @Test
-    void aMemberHasAKey() {
+    void memberBundleRequiresAKey() {
         assertRefused(bundle(null, null, AUTHORITY), null, "has no private key");
     }
 
-    /** Else Java would take that of all public authorities. */
+    /** Otherwise Java would use its default trust store, with all public CAs. */
     @Test
-    void aMemberHasATrustStore() {
+    void memberBundleRequiresATrustStore() {
         assertRefused(bundle(NODE, null), null, "has no trust store");
     }
 
@@ -81,7 +81,7 @@ class LiveBundleTest {
     }
 
     @Test
-    void whereMembersHaveANameOfTheirOwnTheirAuthorityIsNotEnough() throws BundleFault {
+    void configuredMemberNameIsRequiredInAdditionToTheCa() throws BundleFault {
         assertThat(open(bundle(NODE, AUTHORITY), "member.concordat").get()).isNotNull();
         assertRefusedAgain();
     }
@@ -93,21 +93,21 @@ class LiveBundleTest {
                 .hasMessageContaining("it does not have the DNS name member.concordat");
     }
 
-    /** Spring reads the files when they are asked for. */
+    /** Spring reads the files lazily. */
     @Test
-    void aFileThatIsNotThereIsNamed() {
+    void errorNamesAMissingFile() {
         assertRefused(bundle("/nowhere/n1.crt", "/nowhere/n1.key", AUTHORITY), null, "/nowhere/n1.crt");
     }
 
     @Test
-    void aServerThatKnowsClientsByTheirCertificatesHasATrustStore() throws BundleFault {
+    void serverWithClientCertificatesRequiresATrustStore() throws BundleFault {
         bundles.registerBundle("web", bundle(NODE, null));
 
         assertThat(LiveBundle.ofServer(bundles, "web", false).get()).isNotNull();
         assertThatThrownBy(() -> LiveBundle.ofServer(bundles, "web", true)).hasMessageContaining("has no trust store");
     }
 
-    /** As where participants have certificates of a public authority and want none. */
+    /** For participants that have certificates from a public CA and require no client certificate. */
     @Test
     void aClientNeedsNeitherAKeyNorATrustStore() throws BundleFault {
         bundles.registerBundle("calls", bundle(null, null, AUTHORITY));
@@ -118,7 +118,7 @@ class LiveBundleTest {
     }
 
     @Test
-    void aChangedBundleCountsFromTheNextConnectionOn() throws BundleFault {
+    void changedBundleAppliesFromTheNextConnectionOn() throws BundleFault {
         LiveBundle live = open(bundle(NODE, AUTHORITY), null);
         SSLContext before = live.get();
 
@@ -128,7 +128,7 @@ class LiveBundleTest {
     }
 
     @Test
-    void aChangeThatCannotBeUsedLeavesWhatWas() throws BundleFault {
+    void unusableChangeKeepsThePreviousBundle() throws BundleFault {
         LiveBundle live = open(bundle(NODE, AUTHORITY), null);
         SSLContext before = live.get();
 

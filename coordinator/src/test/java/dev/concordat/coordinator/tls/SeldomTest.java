@@ -11,7 +11,7 @@ class SeldomTest {
     private final Seldom seldom = new Seldom(() -> now);
 
     @Test
-    void theSameNewsComesOnceAMinuteAndAnyOnceASecond() {
+    void allowsTheSameMessageOnceAMinuteAndAnyOnceASecond() {
         assertThat(seldom.allows("a")).isTrue();
         assertThat(seldom.allows("b")).isFalse();
 

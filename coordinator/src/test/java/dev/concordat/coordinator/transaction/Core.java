@@ -1,6 +1,8 @@
 package dev.concordat.coordinator.transaction;
 
-/** The machine that a random run drives: {@link #PRODUCTION}, or a {@link Mutant} that breaks a rule of it. */
+/**
+ * The state machine that a random run drives: {@link #PRODUCTION}, or a {@link Mutant} that breaks one of its rules.
+ */
 @FunctionalInterface
 public interface Core {
 
@@ -8,7 +10,7 @@ public interface Core {
 
     Transition apply(CoordinatorState state, Command command, LogTime stamp);
 
-    /** The state after a restart from a snapshot of it. */
+    /** Returns the state after a restart from its snapshot. */
     default CoordinatorState restarted(CoordinatorState state) {
         return CoordinatorState.restore(
                 state.policy(),
@@ -24,7 +26,7 @@ public interface Core {
                 state.directory().outages());
     }
 
-    /** The state of a cluster restored from a backup. */
+    /** Returns the state of a cluster restored from a backup. */
     default CoordinatorState restored(CoordinatorState backup, LogTime lostUntil) {
         return backup.restoredFromBackup(lostUntil);
     }

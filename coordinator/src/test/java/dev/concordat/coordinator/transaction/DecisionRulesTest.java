@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class DecisionRulesTest {
 
     @Test
-    void theTraceOfWhoGotTheDecisionGoesWithItToEveryBranch() {
+    void traceOfTheDecidingRequestIsDeliveredToEveryBranch() {
         TraceParent first = new TraceParent(1, 1, 1, (byte) 1);
         TraceParent later = new TraceParent(2, 2, 2, (byte) 1);
         for (Machine machine : List.of(new Machine(), Machine.after(begin()))) {
@@ -53,7 +53,7 @@ class DecisionRulesTest {
     class Unknown {
 
         @Test
-        void commitWithACarriedListDecidesAndDeliversToEveryPreparedBranch() {
+        void commitWithABranchListDecidesAndDeliversToEveryPreparedBranch() {
             Machine machine = Machine.after(commit(prepared("1"), readOnly("2"), prepared("3")));
 
             assertThat(machine.transaction()).isInstanceOf(Committing.class);
@@ -61,7 +61,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void commitOfReadOnlyBranchesIsCompleteAtOnce() {
+        void commitOfReadOnlyBranchesCompletesImmediately() {
             Machine machine = Machine.after(commit(readOnly("1")));
 
             assertThat(machine.transaction()).isInstanceOf(Committed.class);
@@ -74,7 +74,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void commitWithASilentBranchIsRejectedWithThoseToAsk() {
+        void commitWithMissingVotesIsRejectedAndListsTheirBranches() {
             Machine machine = new Machine();
 
             assertThat(machine.reject(commit(prepared("1"), silent("2"))))
@@ -110,7 +110,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void abortIsDurableAndALaterCommitIsAnsweredWithIt() {
+        void abortIsDurableAndIsReturnedToALaterCommit() {
             Machine machine = Machine.after(abort());
 
             assertThat(machine.apply(commit(prepared("1"))))
@@ -120,7 +120,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void abortTellsEveryNamedBranchThatCouldBePreparedVotedOrNot() {
+        void abortIsDeliveredToEveryListedBranchThatCouldBePrepared() {
             Machine machine = Machine.after(abort(prepared("1"), silent("2"), readOnly("3"), refused("4")));
 
             assertThat(machine.deliveries()).containsExactly("1:abort", "2:abort");
@@ -148,7 +148,7 @@ class DecisionRulesTest {
     class ActiveOne {
 
         @Test
-        void commitUnitesEnlistedAndNamedBranches() {
+        void commitMergesEnlistedAndListedBranches() {
             Machine machine = Machine.after(begin(), enlist(prepared("1")), commit(prepared("2")));
 
             assertThat(machine.deliveries()).containsExactly("1:commit", "2:commit");
@@ -173,7 +173,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void commitAtTheDeadlineBecomesAnAbortThatAlsoTellsTheBranchesItNamed() {
+        void commitAtTheDeadlineBecomesAnAbortThatIncludesItsListedBranches() {
             Machine machine = Machine.after(begin(), enlist(prepared("1"))).wait(Given.TIMEOUT);
             machine.apply(commit(prepared("2")));
 
@@ -193,7 +193,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void commitJustBeforeTheDeadlineStands() {
+        void commitJustBeforeTheDeadlineSucceeds() {
             Machine machine = Machine.after(begin(), enlist(prepared("1")));
             machine.wait(Given.TIMEOUT.minus(Duration.ofMillis(1))).apply(commit());
 
@@ -220,7 +220,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void namesThatContradictTheEnlistedOnesAreAConflict() {
+        void listedBranchesThatContradictEnlistedOnesAreAConflict() {
             Machine machine = Machine.after(begin(), enlist(prepared("1")));
             Rejection conflict = new Rejection.BranchConflict(ID, new BranchId("1"));
 
@@ -244,7 +244,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void commitAskedAgainGivesTheSameAnswerAndDeliversNothingTwice() {
+        void repeatedCommitReturnsTheSameReplyAndDeliversNothingTwice() {
             Machine machine = Machine.after(commit(prepared("1"), readOnly("2")));
             Reply again = new Reply.Accepted(machine.transaction(), false);
 
@@ -255,7 +255,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void commitAskedAgainWithAnotherBranchIsAConflict() {
+        void repeatedCommitWithAnotherBranchIsAConflict() {
             Machine machine = Machine.after(commit(prepared("1")));
 
             assertThat(machine.reject(commit(prepared("1"), prepared("2"))))
@@ -269,7 +269,7 @@ class DecisionRulesTest {
     class AbortedOne {
 
         @Test
-        void commitIsAnsweredWithTheAbortWhateverItNames() {
+        void commitReturnsTheAbortRegardlessOfItsBranches() {
             Machine machine = Machine.after(abort(prepared("1")));
 
             assertThat(machine.apply(commit(prepared("9"))))
@@ -278,7 +278,7 @@ class DecisionRulesTest {
         }
 
         @Test
-        void theFirstReasonStands() {
+        void keepsTheFirstAbortReason() {
             Machine machine = Machine.after(begin(), enlist(prepared("1"))).wait(Given.TIMEOUT);
             machine.apply(expire());
             machine.apply(abort());

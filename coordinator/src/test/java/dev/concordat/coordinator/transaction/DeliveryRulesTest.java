@@ -77,7 +77,7 @@ class DeliveryRulesTest {
         }
 
         @Test
-        void retryAsksHazardsAgainAndAnAcknowledgementThenEndsThem() {
+        void retryRedeliversHazardsAndAnAcknowledgementThenFinishesThem() {
             Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("2"), hazard("1"));
             machine.apply(retry());
             assertThat(machine.effects())
@@ -92,7 +92,7 @@ class DeliveryRulesTest {
         }
 
         @Test
-        void retryForgetsTheBackOffOfOpenBranchesOnly() {
+        void retryResetsTheBackOffOfOpenBranchesOnly() {
             Machine machine =
                     Machine.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("2"), failure("1"));
             machine.apply(retry());
@@ -104,7 +104,7 @@ class DeliveryRulesTest {
         }
 
         @Test
-        void retryWithoutEndDoesNotGrowTheTimelineWithoutEnd() {
+        void repeatedRetriesKeepTheTimelineBounded() {
             Machine machine = Machine.after(commit(prepared("1")));
             for (int i = 0; i < 1_000; i++) {
                 machine.apply(retry());
@@ -120,7 +120,7 @@ class DeliveryRulesTest {
         }
 
         @Test
-        void resolveEndsAnOpenBranchAndNamesWhoSaidSo() {
+        void resolveFinishesAnOpenBranchAndRecordsTheOperator() {
             Machine machine = Machine.after(commit(prepared("1")), hazard("1"), resolve("1"));
 
             assertThat(machine.branch("1").state()).isEqualTo(BranchState.RESOLVED);
@@ -140,7 +140,7 @@ class DeliveryRulesTest {
         }
 
         @Test
-        void aBranchThatEndedByItselfCannotBeResolved() {
+        void branchThatFinishedNormallyCannotBeResolved() {
             Machine machine = Machine.after(commit(prepared("1"), prepared("2"), readOnly("3")), acknowledge("1"));
 
             assertThat(machine.reject(resolve("1"))).isEqualTo(new Rejection.NotResolvable(ID, new BranchId("1")));
@@ -168,7 +168,7 @@ class DeliveryRulesTest {
         }
 
         @Test
-        void knowsNoHazard() {
+        void abortCannotHaveAHazard() {
             Machine machine = Machine.after(abort(prepared("1")));
 
             assertThat(machine.apply(hazard("1"))).isEqualTo(new Reply.Accepted(machine.transaction(), false));
@@ -193,7 +193,7 @@ class DeliveryRulesTest {
     class Records {
 
         @Test
-        void errorsAreCutWithoutHalvingACharacter() {
+        void truncatesErrorsWithoutSplittingACharacter() {
             String emoji = "x".repeat(DeliveryRecord.MAX_ERROR_LENGTH - 1) + "\uD83D\uDE00";
 
             assertThat(DeliveryRecord.NONE.failed(emoji, LogTime.ZERO).lastError())

@@ -27,7 +27,7 @@ class EnlistmentRulesTest {
     class Beginning {
 
         @Test
-        void givesADeadlineInLogTime() {
+        void beginSetsADeadlineInLogTime() {
             assertThat(((Active) Machine.after(begin()).transaction()).deadline())
                     .isEqualTo(Given.START.plus(Given.TIMEOUT));
         }
@@ -41,7 +41,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void twiceIsOnceAndKeepsTheFirstDeadline() {
+        void beginIsIdempotentAndKeepsTheFirstDeadline() {
             Machine machine = Machine.after(begin());
 
             assertThat(machine.apply(new Command.Begin(ID, "other", Duration.ofMinutes(9))))
@@ -50,14 +50,14 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void ofADecidedTransactionIsRejected() {
+        void beginOfADecidedTransactionIsRejected() {
             assertThat(Machine.after(abort()).reject(begin())).isInstanceOf(Rejection.AlreadyDecided.class);
             assertThat(Machine.after(commit(prepared("1"))).reject(begin()))
                     .isInstanceOf(Rejection.AlreadyDecided.class);
         }
 
         @Test
-        void anActiveTransactionCannotBeMadeWithoutADeadline() {
+        void activeTransactionRequiresADeadline() {
             assertThatThrownBy(() -> new Active(Header.carried(ID, null), Branches.NONE, Timeline.EMPTY))
                     .hasMessageContaining("I8");
         }
@@ -67,7 +67,7 @@ class EnlistmentRulesTest {
     class Adding {
 
         @Test
-        void sendsNothing() {
+        void enlistSendsNothing() {
             Machine machine = Machine.after(begin(), enlist(prepared("1")));
 
             assertThat(machine.effects()).isEmpty();
@@ -75,7 +75,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void theSameBranchTwiceIsOnce() {
+        void enlistIsIdempotent() {
             Machine machine = Machine.after(begin(), enlist(prepared("1")));
 
             assertThat(machine.apply(enlist(prepared("1"))))
@@ -83,7 +83,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void aVoteMayComeLaterAndThenStays() {
+        void voteMayBeAddedLaterAndIsThenFinal() {
             Machine machine = Machine.after(begin(), enlist(silent("1")), enlist(prepared("1")));
             assertThat(machine.branch("1").state()).isEqualTo(BranchState.PREPARED);
 
@@ -106,7 +106,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void anotherInstanceUnderTheSameNameIsAConflictAndSoIsOneWithAndOneWithout() {
+        void changingAddingOrOmittingABranchsInstanceIsAConflict() {
             Machine held = Machine.after(begin(), enlist(heldBy("i-7", null)));
             Machine anybodys = Machine.after(begin(), enlist(silent("1")));
             Rejection conflict = new Rejection.BranchConflict(ID, new BranchId("1"));
@@ -117,7 +117,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void aBranchThatAnInstanceHoldsMayBeGivenItsVoteLater() {
+        void heldBranchMayGetItsVoteLater() {
             Machine machine = Machine.after(begin(), enlist(heldBy("i-7", null)), enlist(heldBy("i-7", Vote.PREPARED)));
 
             assertThat(machine.branch("1").state()).isEqualTo(BranchState.PREPARED);
@@ -125,7 +125,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void aBranchThatAnInstanceHoldsHasNoAddressOfItsOwn() {
+        void heldBranchCannotHaveACallbackUrl() {
             assertThatThrownBy(() -> new BranchSpec(
                             new BranchId("1"), new ParticipantName("bank-1"), "http://localhost:1", null, "i-7"))
                     .hasMessageContaining("I16");
@@ -136,7 +136,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void toADecidedTransactionIsRejectedEvenForAKnownBranch() {
+        void enlistInADecidedTransactionIsRejectedEvenForAKnownBranch() {
             Machine committing = Machine.after(commit(prepared("1")));
             Machine aborted = Machine.after(abort());
 
@@ -146,7 +146,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void toAnUnknownTransactionIsRejected() {
+        void enlistInAnUnknownTransactionIsRejected() {
             assertThat(new Machine().reject(enlist(prepared("1")))).isEqualTo(new Rejection.TransactionUnknown(ID));
         }
 
@@ -163,7 +163,7 @@ class EnlistmentRulesTest {
         }
 
         @Test
-        void oneNameCannotStandForTwoBranches() {
+        void twoBranchesCannotShareAName() {
             Branch one = Branch.enlisted(prepared("1"));
 
             assertThatThrownBy(() -> new Branches(List.of(one, one))).hasMessageContaining("I9");

@@ -49,7 +49,7 @@ class ForgettingTest {
         }
 
         @Test
-        void whatAnOperatorResolvedIsRememberedForEver() {
+        void aResolvedTransactionIsRememberedForEver() {
             assertThat(Machine.after(commit(prepared("1")), resolve("1"))
                             .wait(EVER)
                             .transaction())
@@ -67,7 +67,7 @@ class ForgettingTest {
         }
 
         @Test
-        void aFinishedOneIsRememberedForTheWholeRetentionCountedFromItsEnd() {
+        void finishedTransactionIsRememberedForTheRetentionAfterItsEnd() {
             Machine machine = Machine.after(commit(prepared("1"))).wait(Duration.ofDays(1));
             machine.apply(acknowledge("1"));
 
@@ -81,7 +81,7 @@ class ForgettingTest {
     class Forgotten {
 
         @Test
-        void everyCommandButAnInquiryIsAnsweredNeitherCommitNorAbort() {
+        void everyCommandExceptAnInquiryReturnsNeitherCommitNorAbort() {
             Machine machine =
                     Machine.after(commit(prepared("1")), acknowledge("1")).wait(RETENTION.plus(TICK));
             Rejection forgotten = new Rejection.OutcomeForgotten(ID);
@@ -96,7 +96,7 @@ class ForgettingTest {
         }
 
         @Test
-        void anUnacknowledgedAbortMayGoBecauseAnInquiryIsStillAnsweredAbort() {
+        void unacknowledgedAbortIsForgottenAndInquiriesStillReturnAbort() {
             Machine machine = Machine.after(abort(prepared("1"))).wait(RETENTION.plus(TICK));
 
             assertThat(machine.state().find(ID)).isNull();
@@ -105,7 +105,7 @@ class ForgettingTest {
         }
 
         @Test
-        void raisingTheLifetimeDoesNotReviveIt() {
+        void raisingTheLifetimeDoesNotReviveAForgottenTransaction() {
             Machine machine =
                     Machine.after(commit(prepared("1")), acknowledge("1")).wait(RETENTION.plus(TICK));
             machine.apply(new Command.AdoptPolicy(new Policy(Duration.ofDays(2), Duration.ofDays(2))));
@@ -114,7 +114,7 @@ class ForgettingTest {
         }
 
         @Test
-        void aClockThatJumpsBackDoesNotReviveIt() {
+        void clockJumpingBackDoesNotReviveAForgottenTransaction() {
             Machine machine = Machine.after(abort()).wait(RETENTION.plus(TICK));
             machine.setClock(Given.START);
 
@@ -122,7 +122,7 @@ class ForgettingTest {
         }
 
         @Test
-        void loweringThePolicyNeverForgetsWhatCouldStillBeDecidedAnew() {
+        void loweringThePolicyKeepsTransactionsThatCouldBeDecidedAgain() {
             Machine machine = Machine.after(abort()).wait(Duration.ofMinutes(10));
             machine.apply(new Command.AdoptPolicy(new Policy(Duration.ofMinutes(1), Duration.ofMinutes(1))));
 
@@ -141,7 +141,7 @@ class ForgettingTest {
         }
 
         @Test
-        void manyGoInPortionsSoThatApplyingStaysShort() {
+        void forgetsInBatchesToKeepApplyShort() {
             Machine machine = new Machine();
             for (int i = 0; i < 40; i++) {
                 machine.apply(new Command.DecideAbort(
@@ -155,9 +155,9 @@ class ForgettingTest {
             assertThat(machine.state().table().byId()).isEmpty();
         }
 
-        /** A build before level 3 does, and may run beside this one (S18). */
+        /** Versions before level 3 use this order, and may run alongside this one (S18). */
         @Test
-        void theOldestGoFirstWhetherAcknowledgedOrNot() {
+        void forgetsTheOldestFirstWhetherAcknowledgedOrNot() {
             Machine machine = Machine.after(abort(prepared("1"))).wait(TICK);
             for (int i = 0; i < RetentionRules.MAX_FORGOTTEN_AT_ONCE; i++) {
                 machine.apply(new Command.DecideAbort(

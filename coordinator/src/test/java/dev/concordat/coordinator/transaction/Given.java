@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Values that the tests of the core speak of. */
+/** Shared values and command factories for the state machine's tests. */
 final class Given {
 
     static final LogTime START = new LogTime(1_750_000_000_000L);
@@ -54,7 +54,7 @@ final class Given {
                 .toArray(BranchSpec[]::new);
     }
 
-    /** The same, asked for by a principal. */
+    /** Returns the command as issued by the given principal. */
     static Command by(@Nullable String owner, Command command) {
         return switch (command) {
             case Command.Begin it -> new Command.Begin(it.id(), it.name(), it.timeout(), owner);

@@ -35,7 +35,7 @@ class InquiryRulesTest {
         }
 
         @Test
-        void anExpiredBranchAbortsItDurablyBeforeItIsTold() {
+        void expiredBranchAbortsTheTransactionDurablyBeforeTheReply() {
             Machine machine = new Machine();
 
             assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
@@ -45,7 +45,7 @@ class InquiryRulesTest {
         }
 
         @Test
-        void anIdentifierTooOldIsAnsweredAbortWithoutAnEntry() {
+        void tooOldIdentifierReturnsAbortWithoutAnEntry() {
             Machine machine = new Machine().wait(Policy.DEFAULT.maxLifetime().plusMillis(1));
 
             assertThat(machine.state().outcomeOf(ID, ONE, null)).isEqualTo(Outcome.ABORT);
@@ -81,7 +81,7 @@ class InquiryRulesTest {
     class DecidedOne {
 
         @Test
-        void tellsTheCommitToItsBranchesAndAbortToAnyOther() {
+        void returnsCommitForItsBranchesAndAbortForAnyOther() {
             Machine machine = Machine.after(commit(prepared("1"), prepared("2")), acknowledge("2"));
 
             assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.COMMIT));
@@ -91,7 +91,7 @@ class InquiryRulesTest {
         }
 
         @Test
-        void tellsAbortToTheTwinThatAnotherParticipantHasOfACommittedBranch() {
+        void returnsAbortForAnotherParticipantsDuplicateOfACommittedBranch() {
             Machine machine = Machine.after(commit(prepared("1")));
 
             assertThat(machine.state().outcomeOf(ID, ONE, new ParticipantName("bank-1")))
@@ -101,7 +101,7 @@ class InquiryRulesTest {
         }
 
         @Test
-        void tellsTheAbortToEveryBranch() {
+        void returnsAbortForEveryBranchOfAnAbortedTransaction() {
             Machine machine = Machine.after(abort(prepared("1")));
 
             assertThat(machine.apply(inquireExpired("1"))).isEqualTo(new Reply.Answered(Outcome.ABORT));
@@ -109,7 +109,7 @@ class InquiryRulesTest {
         }
 
         @Test
-        void tellsTheDecisionEvenToABranchThatAnOperatorResolvedOtherwise() {
+        void returnsTheDecisionEvenForABranchResolvedOtherwise() {
             Resolution gone = new Resolution(Resolution.Found.ABORTED, "it is not there", "bob");
             Machine machine = Machine.after(commit(prepared("1")), new Command.Resolve(ID, ONE, gone));
 

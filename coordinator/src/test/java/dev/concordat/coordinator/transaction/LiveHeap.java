@@ -7,10 +7,16 @@ import java.util.function.Supplier;
 import javax.management.JMException;
 import javax.management.ObjectName;
 
-/** Bytes of everything that can be reached in this process, after a collection: counted, so the same each time. */
+/**
+ * Measures the bytes of all reachable objects in this process after a collection. The objects are counted, so the
+ * result is repeatable.
+ */
 public final class LiveHeap {
 
-    /** What an earlier test left dies when its threads do: that may be megabytes, between one count and the next. */
+    /**
+     * An earlier test's objects are freed when its threads end, which can change the result by megabytes between two
+     * counts.
+     */
     private static final int MOST_COUNTS = 20;
 
     private static final long SMALL = 100_000;
@@ -19,8 +25,9 @@ public final class LiveHeap {
     private LiveHeap() {}
 
     /**
-     * What is made takes: the difference once it is gone. Whatever an earlier test left to a thread that ends just then adds to it, so
-     * it is made and counted again if it seems to take more than that, twice at most.
+     * Returns the size of the supplied objects, as the heap difference after their release. Objects of an earlier test
+     * that are freed at that moment inflate the result, so a result above {@code most} is measured again, at most
+     * twice.
      */
     public static long of(Supplier<List<Object>> made, long most) throws JMException {
         long least = Long.MAX_VALUE;
@@ -39,7 +46,7 @@ public final class LiveHeap {
         }
     }
 
-    /** As soon as two counts agree. */
+    /** Returns the live bytes as soon as two counts agree. */
     public static long bytes() throws JMException {
         long before = count();
         for (int counts = 1; counts < MOST_COUNTS; counts++) {
@@ -56,7 +63,7 @@ public final class LiveHeap {
         long bytes = 0;
         for (String line : histogram().lines().toList()) {
             String[] columns = line.strip().split("\\s+", -1);
-            // What the collector left between the objects is no object.
+            // The collector's filler between objects does not count.
             if (columns.length > 3 && columns[0].endsWith(":") && !columns[3].contains("FillerElement")) {
                 bytes += Long.parseLong(columns[2]);
             }
@@ -64,7 +71,7 @@ public final class LiveHeap {
         return bytes;
     }
 
-    /** The classes that take most. */
+    /** Returns the classes that use the most memory. */
     public static List<String> largest(int classes) throws JMException {
         return histogram().lines().limit(classes + 3L).toList();
     }

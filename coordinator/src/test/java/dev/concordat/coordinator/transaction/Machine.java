@@ -6,14 +6,14 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
 
-/** One replica and the clock that stamps its entries, for tests that tell a story. */
+/** One replica and the clock that timestamps its entries, for scenario tests. */
 final class Machine {
 
     private CoordinatorState state = CoordinatorState.empty();
     private List<Effect> effects = List.of();
     private LogTime clock = Given.START;
 
-    /** A machine to which these commands have been applied. */
+    /** Returns a machine to which these commands have been applied. */
     static Machine after(Command... commands) {
         Machine machine = new Machine();
         for (Command command : commands) {
@@ -29,7 +29,7 @@ final class Machine {
         return transition.reply();
     }
 
-    /** The rejection of the command; fails if it is not rejected. */
+    /** Applies the command and returns its rejection; fails if it is not rejected. */
     Rejection reject(Command command) {
         return switch (apply(command)) {
             case Reply.Rejected rejected -> rejected.rejection();
@@ -37,7 +37,7 @@ final class Machine {
         };
     }
 
-    /** Lets the clock pass, and log time with it. */
+    /** Advances the clock and log time. */
     Machine wait(Duration duration) {
         clock = clock.plus(duration);
         apply(new Command.AdvanceTime());
@@ -76,7 +76,7 @@ final class Machine {
         return branch;
     }
 
-    /** What the last command made the dispatcher deliver, as {@code 1:commit}. */
+    /** Returns the deliveries that the last command caused, in the form {@code 1:commit}. */
     List<String> deliveries() {
         return effects.stream()
                 .filter(Effect.Deliver.class::isInstance)

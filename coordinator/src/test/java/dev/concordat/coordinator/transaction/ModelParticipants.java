@@ -10,19 +10,19 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * What really happens to the branches. They are honest: they vote what they are, and once prepared move only when a
- * decision is delivered to them or an inquiry is answered (R8).
+ * Models the actual state of the branches. They are honest: they vote their true state, and once prepared they change
+ * only when they receive a decision by delivery or inquiry (R8).
  */
 public final class ModelParticipants {
 
-    /** Where a branch really stands, whatever the coordinator believes. */
+    /** The actual state of a branch, independent of the coordinator's view. */
     public enum Real {
         IDLE,
         PREPARED,
         READ_ONLY,
         COMMITTED,
         ABORTED,
-        /** It was prepared, and its database lost it: nothing can be proved of it any more. */
+        /** The branch was prepared and its database lost it, so its outcome cannot be proved. */
         LOST
     }
 
@@ -44,7 +44,7 @@ public final class ModelParticipants {
         of(id).put(branch, real);
     }
 
-    /** The branch does its work where it has not, and says how that ended. */
+    /** Does the branch's work if it has not been done yet, and returns the vote. */
     Vote vote(TransactionId id, BranchId branch, SplittableRandom random) {
         if (real(id, branch) == Real.IDLE) {
             int luck = random.nextInt(20);
@@ -57,7 +57,7 @@ public final class ModelParticipants {
         };
     }
 
-    /** A decision arrives, maybe again, maybe late. */
+    /** Receives a decision, which may be a duplicate or late. */
     void carryOut(Delivery delivery) {
         Real real = real(delivery.transaction(), delivery.branch());
         boolean commit = delivery.decision() == Decision.COMMIT;
@@ -75,7 +75,7 @@ public final class ModelParticipants {
         }
     }
 
-    /** The answer to an inquiry arrives; a branch that is not in doubt any more does not care. */
+    /** Receives the result of an inquiry. A branch that is no longer in doubt ignores it. */
     void learn(TransactionId id, BranchId branch, Outcome outcome) {
         if (real(id, branch) == Real.PREPARED && outcome != Outcome.PENDING) {
             become(id, branch, outcome == Outcome.COMMIT ? Real.COMMITTED : Real.ABORTED);

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.pcollections.TreePSet;
 
-/** The machine with one rule of the protocol broken. The random runs must notice each of them. */
+/** State machines that each break one protocol rule. The random runs must detect every one of them. */
 public enum Mutant implements Core {
     FORGETS_AN_UNACKNOWLEDGED_COMMIT {
         @Override
@@ -337,7 +337,7 @@ public enum Mutant implements Core {
                 state.nodes());
     }
 
-    /** Summarizes in another way what this step has summarized. */
+    /** Replaces the summaries that this step created with altered ones. */
     private static Transition summarizing(CoordinatorState before, Transition step, UnaryOperator<Outline> as) {
         TransactionTable table = step.state().table();
         if (table.summaries().size() <= before.table().summaries().size()) {
@@ -359,7 +359,7 @@ public enum Mutant implements Core {
         return new Transition(step.state().withTable(broken), step.reply(), step.effects());
     }
 
-    /** Forgets one that is too old and that the protocol would keep, in the form of a proper forgetting. */
+    /** Forgets an old transaction that the protocol would keep, in the same form as regular forgetting. */
     private static Transition forgetting(Transition step, Predicate<GlobalTransaction> which) {
         CoordinatorState state = step.state();
         for (GlobalTransaction known : state.table().byId().values()) {

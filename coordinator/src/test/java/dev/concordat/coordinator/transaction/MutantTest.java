@@ -6,14 +6,14 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Teeth: a random run that let a broken rule pass would prove nothing. */
+/** Checks that random runs detect every mutant. A run that missed a broken rule would prove nothing. */
 class MutantTest {
 
     private static final int MOST_SEEDS = 2_000;
 
     @ParameterizedTest
     @EnumSource(Mutant.class)
-    void aBrokenRuleIsNoticed(Mutant mutant) {
+    void randomRunsDetectTheMutant(Mutant mutant) {
         String noticed = firstViolation(mutant);
         System.out.println(mutant + ": "
                 + (noticed == null ? "survives" : noticed.lines().findFirst().orElse("")));

@@ -46,7 +46,7 @@ class NodeRulesTest {
     }
 
     @Test
-    void oneMemberThatHasNotSaidAnythingHoldsTheLevelBack() {
+    void oneUnannouncedMemberHoldsTheLevelBack() {
         machine.apply(raise(2, "n1", "n3"));
 
         assertThat(level()).isEqualTo(1);

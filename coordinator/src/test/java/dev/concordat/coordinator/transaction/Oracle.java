@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Remembers every decision applied and every answer given in a run, and finds the first that contradicts another. */
+/** Records every decision and reply of a run, and detects the first that contradicts another. */
 public final class Oracle {
 
     private final ModelParticipants participants;
@@ -28,8 +28,9 @@ public final class Oracle {
     }
 
     /**
-     * Every node is lost, and a new cluster begins with what a backup held. What was told before stays true; only that a
-     * decision is not known any more may be said of what the backup lacks, and what it has is known again.
+     * Records that all nodes were lost and a new cluster started from a backup. Earlier replies stay true. For a
+     * transaction missing from the backup, the only allowed reply is that its decision is no longer known; transactions
+     * in the backup are known again.
      */
     void restored(CoordinatorState backup, LogTime until) {
         lostUntil = until;
@@ -47,7 +48,7 @@ public final class Oracle {
         return id.createdAtMillis() <= lostUntil.millis() && !remembered.contains(id);
     }
 
-    /** A lost outcome may be called so only if a restore has lost it. */
+    /** Checks that an outcome is reported as lost only if a restore lost it. */
     private void lost(TransactionId id) {
         require(id.createdAtMillis() <= lostUntil.millis(), () -> "S15: called lost without a restore: " + id);
         forgotten.add(id);
@@ -65,7 +66,7 @@ public final class Oracle {
         }
     }
 
-    /** A decision is applied: S2, S3, and S9 for the aborts that were told before. */
+    /** Checks an applied decision: S2, S3, and S9 for aborts that were returned earlier. */
     void decided(Decided decided) {
         TransactionId id = decided.id();
         require(!isLost(id), () -> "S2: decided after a restore may have lost its decision: " + decided);
@@ -86,17 +87,17 @@ public final class Oracle {
         decisions.put(id, decided);
     }
 
-    /** The decision applied, if there is one. */
+    /** Returns the applied decision, if there is one. */
     public @Nullable Decided decision(TransactionId id) {
         return decisions.get(id);
     }
 
-    /** Whether a client may have been told that this transaction is forgotten. */
+    /** Returns whether this transaction may have been reported to a client as forgotten. */
     public boolean wasCalledForgotten(TransactionId id) {
         return forgotten.contains(id);
     }
 
-    /** Atomicity, from the participants' side (S1). */
+    /** Checks atomicity from the participants' side (S1). */
     public void checkAtomicity(TransactionId id) {
         Decided decided = decisions.get(id);
         participants.of(id).forEach((branch, real) -> {
@@ -115,7 +116,10 @@ public final class Oracle {
                 && decided.branches().find(branch) != null;
     }
 
-    /** A participant is told (S9): a commit only if it is one, an abort only if no commit of the branch can be. */
+    /**
+     * Checks an outcome returned to a participant (S9): commit only if that is the decision, abort only if the branch
+     * can never commit.
+     */
     public void answered(TransactionId id, BranchId branch, Outcome outcome) {
         Decided decided = decisions.get(id);
         switch (outcome) {
@@ -130,7 +134,7 @@ public final class Oracle {
         }
     }
 
-    /** A client is answered (S15): never one decision and then the other, never nothing after something. */
+    /** Checks a reply to a client (S15): never one decision and then the other, and never no decision after one. */
     public void replied(Command.OfTransaction command, Reply reply) {
         TransactionId id = command.id();
         switch (reply) {
@@ -167,7 +171,7 @@ public final class Oracle {
         }
     }
 
-    /** Who is told yes may rely on every branch that was named (S3). */
+    /** Checks that a successful commit covers every branch that the client listed (S3). */
     private static void holdsWhatWasAsked(Command.OfTransaction command, GlobalTransaction transaction) {
         if (command instanceof Command.Enlist enlist) {
             boolean enlisted = transaction.branches().find(enlist.branch().branch()) != null;

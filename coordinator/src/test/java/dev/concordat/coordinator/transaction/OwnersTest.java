@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Whose a transaction is (S25), and what is kept of operators. */
+/** Tests transaction ownership (S25) and the recording of operator actions. */
 class OwnersTest {
 
     private static final Rejection NOT_OWNER = new Rejection.NotOwner(ID);
@@ -30,7 +30,7 @@ class OwnersTest {
 
     @ParameterizedTest
     @MethodSource("firsts")
-    void whoeverIsFirstOwnsIt(Command first) {
+    void firstPrincipalOwnsTheTransaction(Command first) {
         Machine machine = Machine.after(by("alice", first));
 
         assertThat(machine.transaction().header().owner()).isEqualTo("alice");
@@ -41,7 +41,7 @@ class OwnersTest {
     }
 
     @Test
-    void ofTwoWhoDecideAtOnceTheFirstInTheLogOwnsIt() {
+    void firstOfTwoConcurrentDecisionsInTheLogSetsTheOwner() {
         Machine machine = Machine.after(by("alice", abort()), by("bob", commit(prepared("1"))));
 
         assertThat(machine.transaction()).isInstanceOf(Aborted.class);
@@ -49,7 +49,7 @@ class OwnersTest {
     }
 
     @Test
-    void whatNobodyOwnsIsOpenToAllAndStaysSo() {
+    void unownedTransactionIsOpenToAllAndStaysUnowned() {
         Machine machine = Machine.after(begin(), by("alice", enlist(prepared("1"))), by("bob", commit()));
 
         assertThat(machine.transaction()).isInstanceOf(Committing.class);
@@ -57,7 +57,7 @@ class OwnersTest {
     }
 
     @Test
-    void whoHasNoNameOwnsNothingAndDecidesNothingOfOthers() {
+    void unnamedCallerOwnsNothingAndCannotDecideOwnedTransactions() {
         Machine machine = Machine.after(by(Header.NO_NAME, begin()));
         assertThat(machine.transaction().header().owner()).isNull();
         assertThat(machine.apply(by("bob", commit(prepared("1"))))).isInstanceOf(Reply.Accepted.class);
@@ -68,7 +68,7 @@ class OwnersTest {
     }
 
     @Test
-    void operatorsDeadlinesAndInquiriesAskInNobodysName() {
+    void operatorsDeadlinesAndInquiriesBypassOwnership() {
         assertThat(Machine.after(by("alice", begin()), abort()).transaction()).isInstanceOf(Aborted.class);
         Machine late = Machine.after(by("alice", begin())).wait(Given.TIMEOUT);
         late.apply(Given.expire());
@@ -94,7 +94,7 @@ class OwnersTest {
     class Operators {
 
         @Test
-        void leaveWordOfEachChange() {
+        void recordsEachChangeByAnOperator() {
             Machine machine = Machine.after(commit(prepared("1")));
             Retry retry = new Retry(ID, "alice");
             machine.apply(retry);
@@ -111,7 +111,7 @@ class OwnersTest {
         }
 
         @Test
-        void leaveWordOfDecidingWhatBelongsToSomebodyElse() {
+        void recordsADecisionOnAnotherPrincipalsTransaction() {
             Command.DecideCommit commit = new Command.DecideCommit(ID, List.of(prepared("1")), null, "alice", null);
             Command.DecideAbort abort =
                     new Command.DecideAbort(ID, AbortReason.REQUESTED, "stuck", List.of(), null, "alice", null);
@@ -136,7 +136,7 @@ class OwnersTest {
         }
 
         @Test
-        void leaveWordOfWhatIsNoBusinessOfTheState() {
+        void recordsActionsThatDoNotChangeTheState() {
             Machine machine = new Machine();
             CoordinatorState before = machine.state();
             Command.RecordAction action = new Command.RecordAction("alice", "remove-member", "n3", "broken");

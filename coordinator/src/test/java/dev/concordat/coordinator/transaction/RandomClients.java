@@ -12,7 +12,10 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Initiators and operators: they ask for anything, at any time, again and again, but list only votes that were given. */
+/**
+ * Random initiators and operators. They send any command at any time, repeatedly, but list only votes that were really
+ * cast.
+ */
 final class RandomClients {
 
     private static final List<BranchId> NAMES = List.of(new BranchId("1"), new BranchId("2"), new BranchId("2.1"));
@@ -38,7 +41,10 @@ final class RandomClients {
         return random.nextInt(10) == 0 ? unusual(id) : somebodys(id, usual(id));
     }
 
-    /** Mostly its own principal asks for a transaction, sometimes the coordinator itself, seldom another one. */
+    /**
+     * Assigns the command's sender: usually the transaction's own principal, sometimes the coordinator, rarely another
+     * principal.
+     */
     private Command somebodys(TransactionId id, Command command) {
         int dice = random.nextInt(20);
         String own = ids.indexOf(id) % 2 == 0 ? "alice" : "bob";
@@ -50,7 +56,7 @@ final class RandomClients {
         };
     }
 
-    /** Clocks of clients differ a little, and some are far off. */
+    /** Client clocks differ slightly, and some are far off. */
     private long bornAt(long wall) {
         return switch (random.nextInt(12)) {
             case 0 -> wall + 6 * 60_000;
@@ -80,7 +86,7 @@ final class RandomClients {
     }
 
     private Command unusual(TransactionId id) {
-        // Always the same one, so that what is said of it meets what it does.
+        // Always the same participant, so that reports about it interact with its own commands.
         ParticipantName participant = new ParticipantName("p0");
         return switch (random.nextInt(11)) {
             case 0 -> new Command.AbortIfExpired(id);
@@ -120,7 +126,7 @@ final class RandomClients {
         return NAMES.get(random.nextInt(NAMES.size()));
     }
 
-    /** A branch as this client knows it: perhaps it votes now, perhaps its vote was never learnt. */
+    /** Returns a branch as this client knows it: it may vote now, or the client may never have learnt its vote. */
     private BranchSpec named(TransactionId id, boolean voting) {
         BranchId name = name();
         Map<BranchId, BranchSpec> mine = known.computeIfAbsent(id, ignored -> new TreeMap<>());
@@ -136,7 +142,7 @@ final class RandomClients {
         return new ParticipantName(name.value().startsWith("2") ? "p1" : "p0");
     }
 
-    /** Mostly all that is known, sometimes with repetitions, sometimes without some. */
+    /** Returns a branch list: usually all known branches, sometimes with duplicates or omissions. */
     private List<BranchSpec> list(TransactionId id) {
         List<BranchSpec> list = new ArrayList<>();
         if (random.nextBoolean()) {

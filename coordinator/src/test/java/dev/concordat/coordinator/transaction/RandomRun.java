@@ -11,9 +11,9 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One life of the machine from one seed: clients ask, commands reach the log late, twice or never, stamps jump,
- * deliveries reach participants late and twice, participants in doubt ask any replica. Then everything heals, and every
- * branch must end.
+ * One seeded run of the state machine. Clients send commands that reach the log late, twice or never; timestamps jump;
+ * deliveries reach participants late and twice; participants in doubt query any replica. Then all faults stop, and
+ * every branch must finish.
  */
 final class RandomRun {
 
@@ -43,7 +43,7 @@ final class RandomRun {
         this.restoreAt = backupAt + 1 + disaster.nextInt(40);
     }
 
-    /** Three of four clusters are at the level of summaries from the start. */
+    /** Three in four clusters start at the feature level that has summaries. */
     private static CoordinatorState first(long seed) {
         return seed % 4 == 0
                 ? CoordinatorState.empty()
@@ -53,7 +53,7 @@ final class RandomRun {
     /**
      * Runs one seed.
      *
-     * @param sights told of each command, reply and effect, for the coverage of a campaign
+     * @param sights receives each command, reply and effect, to measure coverage
      * @throws AssertionError naming the seed and the property, if one is violated
      */
     static void run(Core core, long seed, Consumer<Object> sights) {
@@ -107,7 +107,7 @@ final class RandomRun {
         }
     }
 
-    /** Any of them, and mostly it is gone then; the rest arrives again later. */
+    /** Takes a random message and usually removes it. Otherwise it arrives again later. */
     private <T> void takeFrom(List<T> waiting, Consumer<T> receiver) {
         if (!waiting.isEmpty()) {
             int at = random.nextInt(waiting.size());
@@ -125,7 +125,7 @@ final class RandomRun {
         append(command, stamp());
     }
 
-    /** Leaders' clocks differ, and now and then one is far off. */
+    /** Leaders' clocks differ, and occasionally one is far off. */
     private LogTime stamp() {
         return switch (random.nextInt(80)) {
             case 0 -> new LogTime(wall + 200_000);
@@ -202,7 +202,7 @@ final class RandomRun {
         oracle.checkAtomicity(id);
     }
 
-    /** No more faults: every transaction is decided, every branch ends, and the replicas agree. */
+    /** Runs without faults until every transaction is decided, every branch has finished, and the replicas agree. */
     private void drain() {
         for (int i = 0; i < DRAIN_ROUNDS && !isQuiet(); i++) {
             wall += 60_000;
@@ -231,7 +231,8 @@ final class RandomRun {
         participants
                 .all()
                 .forEach((id, branches) -> branches.forEach((branch, real) -> {
-                    // What a restore has lost is ended by hand, by whoever finds out what became of it.
+                    // A branch whose decision was lost in a restore is finished manually, once its outcome has been
+                    // determined.
                     if (real == ModelParticipants.Real.PREPARED
                             && !replicas.leader().isLost(id)) {
                         inDoubt.add(new Command.InquireExpired(id, branch));

@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Random lives of the machine. {@code -Dconcordat.seed=N} replays one seed, {@code -Dconcordat.seeds=N} runs that many.
+ * Runs the state machine with random inputs. {@code -Dconcordat.seed=N} replays one seed, and {@code
+ * -Dconcordat.seeds=N} runs that many.
  */
 class RandomRunTest {
 
@@ -50,7 +51,10 @@ class RandomRunTest {
         return type.getName().substring(type.getPackageName().length() + 1);
     }
 
-    /** Every command, reply, effect, rejection and phase; two limits and the conflict of databases have tests of their own. */
+    /**
+     * Returns every command, reply, effect, rejection and phase, except two limits and the database conflict, which
+     * have their own tests.
+     */
     private static Set<String> reachable() {
         Set<String> all = new TreeSet<>(Set.of("COMMIT", "ABORT", "PENDING"));
         Stream.of(Command.class, Reply.class, Effect.class, Rejection.class, GlobalTransaction.class)

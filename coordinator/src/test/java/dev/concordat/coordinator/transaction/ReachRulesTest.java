@@ -48,12 +48,12 @@ class ReachRulesTest {
     }
 
     @Test
-    void whoWasNeverOutOfReachIsNotSaidToBeBack() {
+    void reportsNoRecoveryWithoutAnOutage() {
         assertThat(Machine.after(report(null)).effects()).isEmpty();
     }
 
     @Test
-    void aParticipantThatRegistersAnewCountsAsBack() {
+    void newRegistrationEndsAnOutage() {
         Machine machine = Machine.after(register("a"), report("connection refused"), register("b"));
 
         assertThat(machine.state().directory().outageOf(BANK)).isNull();
@@ -62,22 +62,25 @@ class ReachRulesTest {
     }
 
     @Test
-    void aRenewedLeaseSaysNothingOfWhetherTheLeaderReachesIt() {
+    void leaseRenewalDoesNotEndAnOutage() {
         Machine machine = Machine.after(register("a"), report("connection refused"), register("a"));
 
         assertThat(machine.state().directory().outageOf(BANK)).isEqualTo(OUTAGE);
     }
 
     @Test
-    void aParticipantThatLeavesTakesItsOutageWithIt() {
+    void deregistrationClearsAnOutage() {
         Machine machine = Machine.after(register("a"), report("connection refused"), new Command.Deregister(BANK, "a"));
 
         assertThat(machine.state().directory().outages()).isEmpty();
     }
 
-    /** A call to it may have been under way when it was removed, and nobody would ever say that it is back. */
+    /**
+     * A call to the participant may have been in flight when it was removed, and the outage would never be reported as
+     * over.
+     */
     @Test
-    void whoHasLeftIsNotOutOfReach() {
+    void deregisteredParticipantIsNotMarkedUnreachable() {
         Machine machine = Machine.after(register("a"), new Command.Deregister(BANK, "a"), report("connection refused"));
 
         assertThat(machine.state().directory().outages()).isEmpty();
@@ -85,7 +88,7 @@ class ReachRulesTest {
     }
 
     @Test
-    void aLongErrorIsCut() {
+    void truncatesALongError() {
         Machine machine = Machine.after(register("a"), report("x".repeat(10_000)));
 
         assertThat(machine.state().directory().outages().get(BANK))

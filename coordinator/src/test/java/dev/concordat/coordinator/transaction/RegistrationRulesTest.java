@@ -30,14 +30,14 @@ class RegistrationRulesTest {
     }
 
     @Test
-    void aRenewalIsNoNews() {
+    void renewalEmitsNoEffect() {
         Machine machine = Machine.after(register("a", URL), register("a", URL));
 
         assertThat(machine.effects()).isEmpty();
     }
 
     @Test
-    void movingOrComingBackIsNews() {
+    void newUrlOrRegistrationAfterExpiryEmitsInstanceUp() {
         Machine moved = Machine.after(register("a", URL), register("a", "http://localhost:2"));
         Machine back = Machine.after(register("a", URL)).wait(TTL);
         back.apply(register("a", URL));
@@ -47,7 +47,7 @@ class RegistrationRulesTest {
     }
 
     @Test
-    void aLeaseThatIsOverAtOnceBringsNobodyUp() {
+    void zeroLengthLeaseEmitsNoInstanceUp() {
         assertThat(Machine.after(new Command.Register(BANK, "a", URL, Duration.ZERO))
                         .effects())
                 .isEmpty();
@@ -73,7 +73,7 @@ class RegistrationRulesTest {
     }
 
     @Test
-    void aDirectoryFullOfDeadParticipantsMakesRoom() {
+    void fullDirectoryEvictsDeadParticipants() {
         List<Instance> dead = new ArrayList<>();
         for (int i = 0; i < InstanceDirectory.MAX_PARTICIPANTS; i++) {
             dead.add(new Instance(new ParticipantName("p" + i), "a", URL, LogTime.ZERO));

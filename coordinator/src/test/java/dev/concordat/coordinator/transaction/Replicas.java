@@ -44,7 +44,7 @@ final class Replicas {
         return step;
     }
 
-    /** The follower applies some of what it has not. */
+    /** Lets the follower apply some of its pending entries. */
     void follow(int entries) {
         for (int i = 0; i < entries && followed < log.size(); i++, followed++) {
             Applied entry = log.get(followed);
@@ -58,7 +58,7 @@ final class Replicas {
         }
     }
 
-    /** The follower restarts from a snapshot: of its own, or one that the leader sent. */
+    /** Restarts the follower from a snapshot: its own, or one that the leader sent. */
     void restart(boolean installed) {
         if (installed) {
             followed = log.size();
@@ -69,7 +69,7 @@ final class Replicas {
         StepChecks.indexes(follower.table());
     }
 
-    /** Every node is lost; a new cluster begins with what the backup held. */
+    /** Discards all nodes and starts a new cluster from the backup. */
     void restore(CoordinatorState backup, LogTime lostUntil) {
         leader = core.restored(backup, lostUntil);
         follower = leader;
@@ -78,7 +78,7 @@ final class Replicas {
         StepChecks.indexes(leader.table());
     }
 
-    /** The last entries, for the report of a failure. */
+    /** Returns the last entries, for a failure report. */
     String tail(int entries) {
         StringBuilder tail = new StringBuilder();
         for (Applied entry : log.subList(Math.max(0, log.size() - entries), log.size())) {

@@ -16,7 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a cluster restored from a backup may say (R6): never a guess about what was decided after the backup. */
+/** Tests the replies of a cluster restored from a backup (R6). It never guesses a decision made after the backup. */
 class RestoredTest {
 
     private static final LogTime LOST_UNTIL = Given.START.plus(Duration.ofHours(5));
@@ -32,7 +32,7 @@ class RestoredTest {
     }
 
     @Test
-    void aDecidedTransactionOfTheBackupIsDeliveredAndAnsweredAsBefore() {
+    void decidedTransactionOfTheBackupIsDeliveredAndReturnedAsBefore() {
         CoordinatorState state = restored(commit(prepared("1")));
 
         assertThat(state.outstanding()).hasSize(1);
@@ -51,7 +51,7 @@ class RestoredTest {
     }
 
     @Test
-    void anIdentifierThatTheBackupDoesNotKnowIsNeverDecidedAndItsBranchesStayInDoubt() {
+    void transactionMissingFromTheBackupIsNeverDecidedAndStaysInDoubt() {
         CoordinatorState state = restored();
         TransactionId last = Given.id(LOST_UNTIL.millis(), 7);
 
@@ -81,7 +81,7 @@ class RestoredTest {
     }
 
     @Test
-    void aFinishedTransactionOfTheBackupIsRememberedForAWholeRetentionFromTheRestore() {
+    void retentionOfAFinishedTransactionRestartsAtTheRestore() {
         CoordinatorState state = restored(commit(prepared("1")), acknowledge("1"));
         LogTime last = LOST_UNTIL.plus(Given.RETENTION);
 

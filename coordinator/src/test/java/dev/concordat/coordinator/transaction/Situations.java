@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** Every situation that a command about {@link Given#ID} can meet, and every kind of command. */
+/** Every state in which a command about {@link Given#ID} can be applied, and every kind of command. */
 final class Situations {
 
     private static final ParticipantName BANK = new ParticipantName("bank");
 
     private Situations() {}
 
-    /** By the name that the column has in docs/protocol.md. */
+    /** Returns the states, keyed by their column name in docs/protocol.md. */
     static Map<String, CoordinatorState> states() {
         CoordinatorState active = Machine.after(by("alice", begin()), enlist(prepared("1")), enlist(prepared("2")))
                 .state();
@@ -55,12 +55,15 @@ final class Situations {
         return states;
     }
 
-    /** The backup was made before, and the restore after it could have been decided. */
+    /**
+     * Returns a state whose backup precedes, and whose restore follows, the time when the transaction could have been
+     * decided.
+     */
     private static CoordinatorState lost() {
         return at(START).restoredFromBackup(START.plus(Limits.MAX_AHEAD));
     }
 
-    /** By the name that the row has in docs/protocol.md. */
+    /** Returns the commands, keyed by their row name in docs/protocol.md. */
     static Map<String, Command> commands() {
         Map<String, Command> commands = new LinkedHashMap<>();
         commands.put("Begin", begin());
@@ -107,7 +110,7 @@ final class Situations {
                 .state();
     }
 
-    /** What the command does there, as a cell of the table in docs/protocol.md says it. */
+    /** Returns the command's result in that state, worded as a cell of the table in docs/protocol.md. */
     static String cell(CoordinatorState before, Command command) {
         Transition step = Protocol.apply(before, command, before.now());
         GlobalTransaction known = before.find(ID);

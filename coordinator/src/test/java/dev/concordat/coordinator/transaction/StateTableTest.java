@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Every kind of command in every phase. The expectation is the table in docs/protocol.md. */
+/** Tests every kind of command in every phase against the table in docs/protocol.md. */
 class StateTableTest {
 
     private static final Path PAGE = Path.of(System.getProperty("basedir", "."), "..", "docs", "protocol.md");
@@ -29,7 +29,7 @@ class StateTableTest {
     private static final LogTime BEGINNING = new LogTime(Long.MIN_VALUE);
 
     @Test
-    void everyCommandDoesInEveryPhaseWhatTheTableInTheDocumentationSays() throws IOException {
+    void everyCommandInEveryPhaseMatchesTheDocumentedTable() throws IOException {
         List<String> documented = Files.readString(PAGE)
                 .lines()
                 .dropWhile(line -> !line.contains("state table, checked by StateTableTest"))
@@ -72,7 +72,7 @@ class StateTableTest {
     }
 
     @Test
-    void applyNeverThrowsWhateverTheStampTheIdentifierAndTheDuration() {
+    void applyNeverThrowsForAnyTimestampIdentifierOrDuration() {
         List<Command> commands = Stream.concat(Situations.commands().values().stream(), extreme().stream())
                 .toList();
         for (CoordinatorState state : Situations.states().values()) {

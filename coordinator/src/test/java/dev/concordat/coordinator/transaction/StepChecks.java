@@ -18,7 +18,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePSet;
 
-/** What must hold of every single step of the machine, whatever was asked. */
+/** Checks the invariants that hold for every step of the state machine, for any command. */
 public final class StepChecks {
 
     private static final BranchSpec STRANGER =
@@ -49,7 +49,7 @@ public final class StepChecks {
         indexes(after.table());
     }
 
-    /** The same for the one transaction that the command is about; costs nothing for all others. */
+    /** Runs the same checks for only the command's transaction, so that other transactions add no cost. */
     public void checkTouched(CoordinatorState before, Command command, Transition step) {
         CoordinatorState after = step.state();
         require(!after.now().isBefore(before.now()), "I4: log time moved back");
@@ -71,7 +71,7 @@ public final class StepChecks {
         ownersAlone(before, command, step);
     }
 
-    /** Nobody but its owner changes a transaction or learns of it by a command, and it stays its owner's (S25). */
+    /** Only the owner can change a transaction or read it through a command, and the owner never changes (S25). */
     private static void ownersAlone(CoordinatorState before, Command command, Transition step) {
         String asking =
                 switch (command) {
@@ -102,7 +102,7 @@ public final class StepChecks {
                 () -> "S25: " + asking + " was served what is " + owner + "'s");
     }
 
-    /** A finished transaction answers the same whole and summarized, until it may be forgotten (I17). */
+    /** A finished transaction gives the same replies in full and as a summary, until it may be forgotten (I17). */
     private static void summarized(CoordinatorState before, CoordinatorState after) {
         if (before.table().summaries().equals(after.table().summaries())) {
             return;
@@ -147,7 +147,7 @@ public final class StepChecks {
         return questions;
     }
 
-    /** What a client makes of the reply, without what only a view shows. */
+    /** Returns the parts of the reply that a client acts on, without the details that only a view shows. */
     private static List<?> answer(CoordinatorState state, Command question) {
         Reply reply = Protocol.apply(state, question, state.now()).reply();
         return switch (reply) {
@@ -181,7 +181,7 @@ public final class StepChecks {
         return seen;
     }
 
-    /** No outcome is forced but by an operator, with a reason (S20). */
+    /** Only an operator can force an outcome, and only with a reason (S20). */
     private static void resolvedByOperatorsOnly(
             CoordinatorState before, Command command, GlobalTransaction transaction) {
         GlobalTransaction known = before.find(transaction.id());
@@ -210,7 +210,10 @@ public final class StepChecks {
         completed(transaction);
     }
 
-    /** A node that cannot read what the others write would stop: so the level rises when all can, and stays (S18). */
+    /**
+     * The level rises only when all nodes support it and never falls, because a node stops at entries that it cannot
+     * read (S18).
+     */
     private static void levels(CoordinatorState before, Command command, CoordinatorState after) {
         int level = after.nodes().level();
         require(level >= before.nodes().level(), "S18: the feature level was lowered");
@@ -263,7 +266,7 @@ public final class StepChecks {
         return names;
     }
 
-    /** What counts as carried out has really been (S6, S7). */
+    /** A branch that counts as finished has really executed the decision (S6, S7). */
     private void completed(GlobalTransaction transaction) {
         for (Branch branch : transaction.branches().all()) {
             ModelParticipants.Real real = participants.real(transaction.id(), branch.id());
@@ -356,7 +359,7 @@ public final class StepChecks {
         }
     }
 
-    /** Each index holds exactly what a count from scratch finds (I10). */
+    /** Each index equals a recomputation from scratch (I10). */
     static void indexes(TransactionTable table) {
         Set<TransactionId> unfinished = new TreeSet<>();
         Set<Due> deadlines = new TreeSet<>();

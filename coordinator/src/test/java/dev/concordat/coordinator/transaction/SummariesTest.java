@@ -21,7 +21,10 @@ import javax.management.JMException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What is left of finished transactions, and what that costs. That it answers like the whole is checked by StepChecks. */
+/**
+ * Tests the summaries of finished transactions and their memory cost. StepChecks verifies that a summary gives the same
+ * replies as the full transaction.
+ */
 @Isolated("counts everything that is alive in this JVM")
 class SummariesTest {
 
@@ -50,7 +53,7 @@ class SummariesTest {
     }
 
     @Test
-    void anIdentifierIsTheSameWhenItIsPacked() {
+    void packedIdentifierRoundTrips() {
         for (int i = 0; i < 1_000; i++) {
             assertThat(PackedId.of(id(i)).id()).isEqualTo(id(i));
             assertThat(PackedId.of(id(i)).createdAt().millis()).isEqualTo(id(i).createdAtMillis());
@@ -77,7 +80,7 @@ class SummariesTest {
         assertThat(each).isBetween(20L, 100L);
     }
 
-    /** After so many have finished. */
+    /** Returns the summaries after the given number of transactions have finished. */
     private static Summaries summariesOf(int count) {
         CoordinatorState state = start();
         for (int i = 0; i < count; i++) {
@@ -93,7 +96,7 @@ class SummariesTest {
     }
 
     @Test
-    void whatComesInAnyOrderIsFound() {
+    void findsSummariesAddedInAnyOrder() {
         SplittableRandom random = new SplittableRandom(SEED);
         Map<TransactionId, Summary> expected = new TreeMap<>();
         Summaries summaries = Summaries.NONE;
@@ -131,7 +134,7 @@ class SummariesTest {
     }
 
     @Test
-    void oneKeptWholeForHalfItsRetentionIsSummarizedAndForgottenLikeAnyOther() {
+    void transactionIsSummarizedAtHalfItsRetentionAndForgottenNormally() {
         CoordinatorState state = finish(start(), Given.ID);
         LogTime half = Given.START.plus(Given.RETENTION.dividedBy(2));
         LogTime end = Given.START.plus(Given.RETENTION);

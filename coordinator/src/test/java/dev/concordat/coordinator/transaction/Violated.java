@@ -3,18 +3,22 @@ package dev.concordat.coordinator.transaction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A property of rules.md does not hold. Anything else that is thrown shows no such thing. */
+/** Signals that a property of rules.md is violated. No other exception counts as a violation. */
 public final class Violated extends AssertionError {
 
     private static final long serialVersionUID = 1L;
     private static final Pattern NAMES = Pattern.compile("^([A-Z]\\d+(?:, [A-Z]\\d+)*): ");
 
-    /** @param what the property by its name in the plan, a colon, and what contradicts it */
+    /**
+     * Creates a violation.
+     *
+     * @param what the property's name, a colon, and the contradicting observation
+     */
     public Violated(String what) {
         super(what);
     }
 
-    /** The property's name, or names, such as {@code S3, S5}; empty if it has none. */
+    /** Returns the property's name or names, such as {@code S3, S5}; empty if there is none. */
     public String property() {
         Matcher names = NAMES.matcher(String.valueOf(getMessage()));
         return names.find() ? names.group(1) : "";

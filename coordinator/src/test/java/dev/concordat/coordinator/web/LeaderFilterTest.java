@@ -37,26 +37,26 @@ class LeaderFilterTest {
     }
 
     @Test
-    void whoAsksAnotherNodeIsToldWhoLeads() throws Exception {
+    void followerAddsALeaderHintToCommits() throws Exception {
         assertThat(toldTo("POST", "/v1/commits")).isEqualTo(OTHER);
         assertThat(toldTo("POST", "/v1/transactions/01J/commit")).isEqualTo(OTHER);
     }
 
     @Test
-    void whoReadsIsNot() throws Exception {
+    void readsAndConsoleRequestsGetNoLeaderHint() throws Exception {
         assertThat(toldTo("GET", "/v1/transactions")).isNull();
         assertThat(toldTo("POST", "/console/login")).isNull();
     }
 
     @Test
-    void theLeaderSaysNothing() throws Exception {
+    void leaderAddsNoHint() throws Exception {
         leader.set(null);
 
         assertThat(toldTo("POST", "/v1/commits")).isNull();
     }
 
     @Test
-    void nobodyIsRefusedForAHint() throws Exception {
+    void failedLeaderLookupDoesNotFailTheRequest() throws Exception {
         LeaderFilter ending = new LeaderFilter(
                 () -> {
                     throw new IllegalStateException("closed");
@@ -72,7 +72,7 @@ class LeaderFilterTest {
     }
 
     @Test
-    void itIsLookedUpOnceInAWhile() throws Exception {
+    void cachesTheLeaderLookup() throws Exception {
         toldTo("POST", "/v1/commits");
         leader.set(null);
         assertThat(toldTo("POST", "/v1/commits")).isEqualTo(OTHER);

@@ -1,4 +1,4 @@
-/** What HTTP carries of problems. */
+/** Tests of the HTTP filters and of problem responses. */
 @NullMarked
 package dev.concordat.coordinator.web;
 

@@ -50,10 +50,10 @@ class AtomicFileOutputStreamTest {
     }
 
     @Test
-    void afterAFailedWriteTheOldFileStaysAndSomebodyIsTold() throws IOException {
+    void failedWriteKeepsTheOldFileAndIsReported() throws IOException {
         Path file = Files.writeString(directory.resolve("raft-meta"), "old");
 
-        // The way in which Ratis writes its metadata: the writers close the stream although their write has failed.
+        // Ratis writes its metadata this way: the writers close the stream even after a failed write.
         assertThatThrownBy(() -> {
                     try (BufferedWriter out =
                             new BufferedWriter(new OutputStreamWriter(full(file.toFile()), StandardCharsets.UTF_8))) {
@@ -68,7 +68,7 @@ class AtomicFileOutputStreamTest {
     }
 
     @Test
-    void aFileThatCannotBeOpenedIsTold() {
+    void failureToOpenTheFileIsReported() {
         File missing = directory.resolve("raft-meta").toFile();
         File temporary = directory.resolve("missing/raft-meta.tmp").toFile();
 

@@ -1,4 +1,4 @@
-/** Tests of the classes that stand in for those of Ratis. */
+/** Tests of the patched classes that replace Ratis utility classes. */
 @NullMarked
 package org.apache.ratis.util;
 

@@ -10,7 +10,7 @@ class CacheCheckTest {
     private static final List<String> OPTIONS = List.of("-Xmx1g", "-XX:AOTCache=/opt/a.aot");
 
     @Test
-    void aCacheThatIsNotUsedIsReportedInOneLine() {
+    void reportsAnUnusedCacheInOneLine() {
         assertThat(CacheCheck.complaint(OPTIONS, "mixed mode"))
                 .get()
                 .asString()
@@ -19,7 +19,7 @@ class CacheCheckTest {
     }
 
     @Test
-    void nothingIsSaidWhereItIsUsedOrNobodyWantedOne() {
+    void reportsNothingIfTheCacheIsUsedOrNotConfigured() {
         assertThat(CacheCheck.complaint(OPTIONS, "mixed mode, sharing")).isEmpty();
         assertThat(CacheCheck.complaint(List.of("-Xmx1g"), "mixed mode")).isEmpty();
     }

@@ -18,8 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a real JVM makes of the options. {@code -XX:MaxRAM} stands for the limit of a container. */
-@SuppressWarnings("NullAway.Init") // before each test
+/** Tests the start options against a real JVM. {@code -XX:MaxRAM} simulates a container's memory limit. */
+@SuppressWarnings("NullAway.Init") // set before each test
 class StartOptionsTest {
 
     private static final long GIB = 1L << 30;
@@ -62,7 +62,7 @@ class StartOptionsTest {
         assertThat(value(flags(true), "TieredStopAtLevel")).isEqualTo("1");
     }
 
-    /** The JVM prints its flags, and then ends because the jar has no main class. */
+    /** Returns the flags that the JVM prints before it exits because the jar has no main class. */
     private String flags(boolean demo, String... options) throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(Unpack.java(), "-XX:+PrintFlagsFinal"));
         command.addAll(List.of(options));

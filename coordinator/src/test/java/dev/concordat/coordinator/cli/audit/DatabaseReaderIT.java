@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is read of a real database, and what is said when there is more than that. */
+/** Tests reading a real database, including how results beyond the limits are reported. */
 @Timeout(60)
 class DatabaseReaderIT {
 
@@ -46,7 +46,7 @@ class DatabaseReaderIT {
         run("create table touched(n int)");
     }
 
-    /** All of it, whatever fails: the slots are those of the whole server. */
+    /** Rolls back all prepared transactions even if one rollback fails, because the whole server shares the slots. */
     @AfterEach
     void endWhatIsPrepared() {
         assertThat(prepared).allSatisfy(gid -> run("rollback prepared '" + gid + "'"));
@@ -62,7 +62,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void asManyRowsAsTheBoundAreAllRead() throws SQLException {
+    void readsAllRowsUpToTheLimit() throws SQLException {
         rows(3, "bank-1");
 
         assertThat(reader(SMALL).recent(HOUR).fence()).hasSize(3);
@@ -72,7 +72,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void oneRowMoreThanTheBoundIsSaid() throws SQLException {
+    void reportsTruncationAtOneRowOverTheLimit() throws SQLException {
         rows(4, "bank-1");
 
         DatabaseReading recent = reader(SMALL).recent(HOUR);
@@ -84,7 +84,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void whenThereIsTooMuchTheNewestIsRead() throws SQLException {
+    void readsTheNewestRowsWhenOverTheLimit() throws SQLException {
         rows(4, "bank-1");
         run("update concordat_fence set created_at = now() - interval '10 minutes' where transaction_id = '" + id(2)
                 + "'");
@@ -96,7 +96,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void moreTransactionsThanFitOneQuestionAreAskedForInSeveral() throws SQLException {
+    void splitsManyTransactionsIntoSeveralQueries() throws SQLException {
         rows(2_500, "bank-1");
 
         DatabaseReading asked = reader(ReadBounds.USUAL).of(transactions(2_500));
@@ -109,7 +109,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void onlyWhatIsRecentAndOfOurClusterIsRead() throws SQLException {
+    void readsOnlyRecentRowsOfThisCluster() throws SQLException {
         rows(3, "bank-1");
         run("update concordat_fence set coordinator = 'other' where transaction_id = '" + id(0) + "'");
         run("update concordat_fence set created_at = now() - interval '2 hours' where transaction_id = '" + id(1)
@@ -123,7 +123,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void participantsAreThoseOfTheWholeFence() throws SQLException {
+    void listsParticipantsFromTheWholeFenceTable() throws SQLException {
         rows(1, "bank-1");
         rows(1, "bank-2");
         run("update concordat_fence set created_at = now() - interval '2 days'");
@@ -136,7 +136,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void noMoreParticipantsThanTheBoundAreRead() throws SQLException {
+    void limitsTheNumberOfParticipantsRead() throws SQLException {
         rows(1, "bank-1");
         rows(1, "bank-2");
         rows(1, "bank-3");
@@ -146,7 +146,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void asMuchAsTheBoundMayBePrepared() throws SQLException {
+    void readsAllPreparedTransactionsUpToTheLimit() throws SQLException {
         prepare("concordat:main:" + id(0) + ":1:bank-1:30000");
         prepare("concordat:whatever");
         prepare("somebody else's");
@@ -162,7 +162,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void oneMoreThatIsPreparedIsSaid() throws SQLException {
+    void reportsTruncationAtOnePreparedTransactionOverTheLimit() throws SQLException {
         for (int i = 0; i < 3; i++) {
             prepare("concordat:main:" + id(i) + ":1:bank-1:30000");
         }
@@ -174,7 +174,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void aDatabaseWithoutAFenceHasNone() throws SQLException {
+    void detectsAMissingFenceTable() throws SQLException {
         run("drop table concordat_fence");
 
         DatabaseReading recent = reader(SMALL).recent(HOUR);
@@ -185,7 +185,7 @@ class DatabaseReaderIT {
     }
 
     @Test
-    void aRowThatNoParticipantWritesIsNamed() throws SQLException {
+    void reportsAMalformedFenceRow() throws SQLException {
         run("insert into concordat_fence values ('not a transaction', '1', 'bank-1', 'work', 'main')");
 
         assertThatThrownBy(() -> reader(SMALL).recent(HOUR))

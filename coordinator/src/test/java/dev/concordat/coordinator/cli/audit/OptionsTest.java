@@ -32,7 +32,7 @@ class OptionsTest {
     }
 
     @Test
-    void whatIsNotGivenHasItsDefault() {
+    void omittedOptionsHaveDefaults() {
         Options options = parse(COORDINATOR, DATABASE);
 
         assertThat(options.coordinators()).containsExactly(URI.create("http://127.0.0.1:8700/"));
@@ -55,7 +55,7 @@ class OptionsTest {
     }
 
     @Test
-    void everythingCanBeGiven() {
+    void parsesEveryOption() {
         Options options = parse(
                 "--coordinator=http://n1:8700,https://n2/",
                 "--coordinator=http://[::1]:8702",
@@ -79,7 +79,7 @@ class OptionsTest {
     }
 
     @Test
-    void databasesOfOneNameAreToldApartByTheirPlace() {
+    void distinguishesDatabasesOfTheSameNameByHost() {
         assertThat(parse(COORDINATOR, "--database=jdbc:postgresql://x/bank", "--database=jdbc:postgresql://y:1/bank")
                         .databases())
                 .containsOnlyKeys("x/bank", "y:1/bank");
@@ -118,14 +118,14 @@ class OptionsTest {
             --database=jdbc:postgresql://127.0.0.1:5432/ | is not a PostgreSQL JDBC URL
             --database=bank_a                            | is not a PostgreSQL JDBC URL
             """)
-    void whatCannotBeMeantIsRefused(String argument, String reason) {
+    void rejectsInvalidArguments(String argument, String reason) {
         assertThatThrownBy(() -> parse(COORDINATOR, DATABASE, argument))
                 .isInstanceOf(ClientFailure.class)
                 .hasMessageContaining(reason);
     }
 
     @Test
-    void whatIsOfTheAuditAloneIsNoOptionOfLost() {
+    void lostCommandRejectsAuditOnlyOptions() {
         assertThat(Options.parse(List.of(COORDINATOR, DATABASE, "--token-file=t"), Options.OF_LOST)
                         .tokenFile())
                 .isEqualTo("t");
@@ -134,7 +134,7 @@ class OptionsTest {
     }
 
     @Test
-    void aTokenMayStandInTheFirstLineOfAFile(@TempDir Path directory) throws IOException {
+    void readsTheTokenFromTheFirstLineOfAFile(@TempDir Path directory) throws IOException {
         Path file = Files.writeString(directory.resolve("token"), "hunter2-hunter2\n");
 
         assertThat(Secrets.of(Map.of(), file.toString()).token()).isEqualTo("hunter2-hunter2");
@@ -172,7 +172,7 @@ class OptionsTest {
     }
 
     @Test
-    void whatIsMissingIsNamed() {
+    void namesMissingOptions() {
         assertThatThrownBy(() -> parse(DATABASE)).hasMessageContaining("--coordinator=");
         assertThatThrownBy(() -> parse(COORDINATOR)).hasMessageContaining("--database=");
         assertThatThrownBy(() -> parse(COORDINATOR, DATABASE, "--user=a", "--user=b"))
@@ -180,7 +180,7 @@ class OptionsTest {
     }
 
     @Test
-    void secretsOnTheCommandLineAreRefusedAndNotRepeated() {
+    void rejectsSecretsOnTheCommandLineWithoutEchoingThem() {
         for (String argument : List.of(
                 "--database=jdbc:postgresql://127.0.0.1/bank?user=x&password=hunter2",
                 "--database=jdbc:postgresql://x:hunter2@127.0.0.1/bank",
@@ -200,7 +200,7 @@ class OptionsTest {
     }
 
     @Test
-    void aSecretThatCannotBeOneIsRefusedAndNotRepeated() {
+    void rejectsAMalformedSecretWithoutEchoingIt() {
         for (String secret : List.of("hunter2\r\nx", "hunter2\nx", "\u001bhunter2")) {
             for (String name : List.of(Secrets.TOKEN, Secrets.PASSWORD)) {
                 assertThatThrownBy(() -> Secrets.of(Map.of(name, secret)))
@@ -215,14 +215,14 @@ class OptionsTest {
     }
 
     @Test
-    void whatOthersWroteCannotSteerATerminal() {
+    void escapesTerminalControlCharacters() {
         assertThat(Printable.of("a\u001b[2J\nb\u0085c\u202ed\u2028e é €"))
                 .isEqualTo("a\\u{1b}[2J\\u{a}b\\u{85}c\\u{202e}d\\u{2028}e é €");
         assertThat(new ClientFailure("a\u001b[2J", "b")).hasMessage("a\\u{1b}[2J. b.");
     }
 
     @Test
-    void helpIsAnAnswerAndABadArgumentIsOneParagraph() {
+    void helpSucceedsAndABadArgumentFailsWithOneLine() {
         Printed help = run("--help");
         assertThat(help.code()).isZero();
         assertThat(help.out()).startsWith("usage: ").contains("--database", "PGPASSWORD", "CONCORDAT_TOKEN");
@@ -234,7 +234,7 @@ class OptionsTest {
         assertThat(bad.err()).startsWith("Concordat could not audit. ").contains("--help lists");
     }
 
-    /** How a run ended. */
+    /** The exit code and output of a run. */
     private record Printed(int code, String out, String err) {}
 
     private static Printed run(String... arguments) {

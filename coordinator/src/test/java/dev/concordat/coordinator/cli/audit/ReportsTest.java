@@ -26,7 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Reports as somebody reads them at night. */
+/** Tests the report texts that an operator reads during an incident. */
 class ReportsTest {
 
     private static final Instant NOW = Instant.parse("2026-12-22T03:00:00Z");
@@ -42,7 +42,7 @@ class ReportsTest {
         return TransactionId.parse("01JD7V9K2M" + String.format("%016d", number));
     }
 
-    /** Branch 2 of bank-b is prepared, and waits since so many seconds. */
+    /** Adds branch 2 of bank-b, which has been prepared for the given number of seconds. */
     private void prepared(int number, int seconds, Word word) {
         prepared.add(new PreparedBranch(
                 "bank_b",
@@ -110,7 +110,7 @@ class ReportsTest {
     }
 
     @Test
-    void anotherCauseIsAnotherFindingAndTheWorstIsFirst() {
+    void reportsOneFindingPerCauseWorstFirst() {
         prepared(1, 100, committing(1, "no connection"));
         prepared(2, 100, committing(2, "retry: disk full"));
         fence.add(new FenceRow("bank_b", BranchName.of(id(3).value(), "1", "bank-b"), true));
@@ -124,7 +124,7 @@ class ReportsTest {
     }
 
     @Test
-    void whatARestoreHasLostIsListedWithTheEvidenceAndTheSql() {
+    void listsTransactionsLostByARestoreWithEvidenceAndSql() {
         Word lost = new Word.Lost(NOW);
         prepared(1, 700, lost);
         fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "1", "bank-a"), true));
@@ -156,7 +156,7 @@ class ReportsTest {
     }
 
     @Test
-    void whereNothingWasRestoredNothingIsLost() {
+    void reportsNoLossWithoutARestore() {
         LostReport report = new LostReport(evidence(), null, URLS);
 
         assertThat(report.text()).contains("never restored");

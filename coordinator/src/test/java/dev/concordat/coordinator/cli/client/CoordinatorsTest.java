@@ -31,7 +31,7 @@ class CoordinatorsTest {
     private final List<HttpServer> servers = new ArrayList<>();
     private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
 
-    /** What a node answers. */
+    /** A node's response. */
     private record Reply(int status, String body) {}
 
     private static Reply problem(int status, String slug) {
@@ -50,7 +50,7 @@ class CoordinatorsTest {
         }
     }
 
-    /** The replies in turn, the last one for ever. */
+    /** Sends the replies in order, and repeats the last one indefinitely. */
     private void answer(HttpExchange exchange, Reply... replies) throws IOException {
         long before = asked.size();
         asked.add(exchange.getRequestURI() + " " + exchange.getRequestHeaders().getFirst("Authorization"));
@@ -71,7 +71,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void aKnownTransactionIsReadWithFieldsThatAreNewer() {
+    void readsATransactionWithFieldsOfANewerVersion() {
         assertThat(with(null, node(new Reply(200, VIEW))).transaction(ID)).satisfies(answer -> {
             assertThat(answer.isProblem()).isFalse();
             assertThat(TransactionReader.view(answer.body()).decision()).isEqualTo("commit");
@@ -82,7 +82,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void whatNoNodeKnowsIsAProblemToBeTold() {
+    void returnsTheProblemForAnUnknownTransaction() {
         for (Reply reply : List.of(
                 problem(404, "transaction-unknown"),
                 problem(410, "outcome-forgotten"),
@@ -95,7 +95,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void theNextNodeIsAskedWhenOneCannotAnswer() {
+    void failsOverToTheNextNode() {
         URI dead = URI.create(ClosedPort.URL + "/");
         TransactionReader coordinators =
                 with(null, dead, node(problem(503, "unavailable")), node(problem(404, "transaction-unknown")));
@@ -107,7 +107,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void theNotFoundOfAnotherServiceIsNotUnknown() {
+    void notFoundFromAnotherServiceDoesNotMeanUnknownTransaction() {
         assertThatThrownBy(() -> with(null, node(new Reply(404, "{}"))).transaction(ID))
                 .isInstanceOf(ClientFailure.class)
                 .hasMessageContaining("No coordinator answers");
@@ -117,7 +117,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void aViewThatCannotBeReadIsNotGuessed() {
+    void rejectsAnUnreadableView() {
         assertThatThrownBy(() -> with(null, node(new Reply(200, "{\"transaction\":\"x\"}")))
                         .transaction(ID))
                 .isInstanceOf(ClientFailure.class)
@@ -125,7 +125,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void theTokenIsShownAndNeverPrinted() {
+    void sendsTheTokenButNeverPrintsIt() {
         URI node = node(new Reply(200, VIEW));
         with("s3cret", node).transaction(ID);
         assertThat(asked).singleElement().asString().endsWith(" Bearer s3cret");
@@ -141,7 +141,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void namesThatAreNoneAreNotTakenOver() {
+    void rejectsMalformedIdentifiersInAResponse() {
         for (String malformed : List.of(
                 VIEW.replace("01M7Z66XP0TCR9DVA21MSKNSQF", "$(reboot)"),
                 VIEW.replace("01M7Z66XP0TCR9DVA21MSKNSQF", "01M7Z66XP0TCR9DVA21MSKNSQG"),
@@ -155,7 +155,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void committedOnesAreReadBackToTheTimeThatIsAskedFor() {
+    void readsCommittedTransactionsBackToTheRequestedTime() {
         String page = "{\"items\":[" + VIEW + "],\"next\":\"01M7Z66XP0TCR9DVA21MSKNSQF\"}";
         Reply nothing = new Reply(200, "{\"items\":[]}");
         URI node = node(nothing, nothing, new Reply(200, page));
@@ -168,7 +168,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void aListWithoutEndIsCutShort() {
+    void truncatesAnEndlessList() {
         String page = "{\"items\":[" + VIEW + "],\"next\":\"01M7Z66XP0TCR9DVA21MSKNSQF\"}";
         Reply nothing = new Reply(200, "{\"items\":[]}");
 
@@ -179,7 +179,7 @@ class CoordinatorsTest {
     }
 
     @Test
-    void decidedOnesAreReadPageByPage() {
+    void readsDecidedTransactionsPageByPage() {
         String page = "{\"items\":[" + VIEW + "],\"next\":\"01M7Z66XP0TCR9DVA21MSKNSQF\"}";
         String last = "{\"items\":[" + VIEW + "]}";
         URI node = node(new Reply(200, page), new Reply(200, last), new Reply(200, "{\"items\":[]}"));

@@ -1,4 +1,4 @@
-/** Tests of how commands reach coordinators. */
+/** Tests of the coordinator client that the command line uses. */
 @NullMarked
 package dev.concordat.coordinator.cli.client;
 

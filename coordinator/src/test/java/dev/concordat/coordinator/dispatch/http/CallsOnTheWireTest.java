@@ -23,7 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** A call as the participant's side of the connection sees it, which then breaks off. */
+/** Tests a callback as it arrives on the participant's socket, which then drops the connection. */
 @Timeout(60)
 class CallsOnTheWireTest {
 
@@ -64,14 +64,14 @@ class CallsOnTheWireTest {
     }
 
     @Test
-    void aConnectionThatBreaksOffIsNoAnswerAndWithoutTlsSaysNothingOfCertificates() {
+    void droppedPlainConnectionIsNoAnswerAndMentionsNoCertificate() {
         assertThat(call()).isInstanceOfSatisfying(CallResult.NoAnswer.class, silence -> assertThat(silence.why())
                 .startsWith("the connection broke")
                 .doesNotContain("certificate"));
     }
 
     @Test
-    void aCallSaysWhichTraceItBelongsToAndWhatItUnderstands() throws Exception {
+    void sendsTraceparentAndAcceptHeaders() throws Exception {
         call();
 
         assertThat(request.get()).contains("traceparent: " + TRACE, "Accept: application/json");

@@ -28,19 +28,19 @@ class CheckedResolverTest {
     }
 
     @Test
-    void addressesThatMayBeConnectedToAreLetThroughInTheirOrder() throws UnknownHostException {
+    void returnsAllowedAddressesInOrder() throws UnknownHostException {
         assertThat(resolving("10.0.0.8", "10.0.0.7").resolve("bank-a"))
                 .containsExactly(InetAddress.ofLiteral("10.0.0.8"), InetAddress.ofLiteral("10.0.0.7"));
     }
 
     @Test
-    void aGoodAddressLetsNoOtherThrough() throws UnknownHostException {
+    void filtersForbiddenAddressesEvenIfOneIsAllowed() throws UnknownHostException {
         assertThat(resolving("169.254.169.254", "10.0.0.7", "127.0.0.1").resolve("bank-a"))
                 .containsExactly(InetAddress.ofLiteral("10.0.0.7"));
     }
 
     @Test
-    void withoutAGoodOneItIsSaidWhy() {
+    void failsWithTheReasonIfNoAddressIsAllowed() {
         assertThatExceptionOfType(UnknownHostException.class)
                 .isThrownBy(() -> resolving("127.0.0.1").resolve("bank-a"))
                 .withMessageContaining("bank-a resolved to a loopback");
@@ -50,7 +50,7 @@ class CheckedResolverTest {
     }
 
     @Test
-    void aNameStaysAsItIsSpelled() {
+    void doesNotCanonicalizeHostNames() {
         assertThat(resolving().resolveCanonicalHostname("bank-a")).isEqualTo("bank-a");
     }
 }

@@ -17,7 +17,7 @@ class GatewaySettingsTest {
     }
 
     @Test
-    void theSmallestOfEachIsOne() {
+    void everyLimitMustBeAtLeastOne() {
         assertThatCode(() -> new GatewaySettings("c", null, MILLI, MILLI, 1, 1, 1, null))
                 .doesNotThrowAnyException();
         refused(" ", MILLI, MILLI, 1, 1, 1);
@@ -29,7 +29,7 @@ class GatewaySettingsTest {
     }
 
     @Test
-    void theTokenIsNotSaidByAccident() {
+    void toStringHidesTheToken() {
         assertThat(GatewaySettings.defaults("cluster-1", () -> "secret").toString())
                 .contains("cluster-1")
                 .doesNotContain("secret");

@@ -27,7 +27,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** The two gateways as they are put together, against a participant that answers nothing until it is told to. */
+/**
+ * Tests the two gateways as wired in production, against a participant that responds only when the test releases it.
+ */
 @Timeout(60)
 class GatewaysTest {
 
@@ -75,7 +77,7 @@ class GatewaysTest {
     }
 
     @Test
-    void aDeliveryTakesNoLongerThanItsBoundWhateverItIsGiven() throws IOException {
+    void deliveryTimeoutCapsALongerRequestedTimeout() throws IOException {
         GatewaySettings settings = settings(null, 9);
         try (ConnectionPool pool = configuration.deliveryConnections(settings, allowed)) {
             Gateway gateway = configuration.deliveryCallbacks(pool, settings, allowed);
@@ -87,7 +89,7 @@ class GatewaysTest {
     }
 
     @Test
-    void aVotingRoundBringsItsOwnBound() throws IOException {
+    void votingRoundSuppliesItsOwnTimeout() throws IOException {
         GatewaySettings settings = settings(null, 9);
         try (ConnectionPool pool = configuration.votingConnections(settings, allowed)) {
             Gateway gateway = configuration.votingCallbacks(pool, settings, allowed);
@@ -105,7 +107,7 @@ class GatewaysTest {
     }
 
     @Test
-    void whoHasNoTokenSendsNone() throws IOException {
+    void sendsNoTokenIfNoneIsConfigured() throws IOException {
         told.countDown();
         assertThat(postWith(null)).isEqualTo(new CallResult.Unusable("status 500"));
         assertThat(postWith("secret")).isEqualTo(new CallResult.Unusable("status 500"));
@@ -114,7 +116,7 @@ class GatewaysTest {
     }
 
     @Test
-    void aNodeWithoutAConnectionToSpareSaysNothingOfTheParticipant() throws IOException {
+    void exhaustedConnectionPoolIsNotBlamedOnTheParticipant() throws IOException {
         GatewaySettings settings = settings(null, 1);
         try (ConnectionPool pool = configuration.votingConnections(settings, allowed)) {
             Gateway gateway = configuration.votingCallbacks(pool, settings, allowed);
@@ -128,7 +130,7 @@ class GatewaysTest {
     }
 
     @Test
-    void aNodeThatStopsBreaksItsCallsOff() throws IOException {
+    void stoppingNodeCancelsItsCalls() throws IOException {
         GatewaySettings settings = settings(null, 9);
         ConnectionPool pool = configuration.votingConnections(settings, allowed);
         var call = threads.submit(() -> post(configuration.votingCallbacks(pool, settings, allowed), LONG));

@@ -95,7 +95,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void whatAParticipantsProblemSaysIsPassedOnInItsWords() {
+    void forwardsTheTextOfAParticipantsProblem() {
         String body = "{\"title\":\"Foreign cluster\",\"detail\":\"it belongs to\\u0007 a\",\"status\":409}";
 
         answer = problem(409, "application/problem+json", body);
@@ -106,7 +106,7 @@ class HttpGatewayTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "[]", "null", "{}", "{\"title\":\" \"}", "{\"title\":{}}", "<html>", "{\"title\":\"x"})
-    void aProblemThatSaysNothingUsableIsItsStatus(String body) {
+    void reportsOnlyTheStatusOfAnUnusableProblem(String body) {
         answer = problem(409, "application/problem+json", body);
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409"));
         answer = problem(409, "application/json", "{\"title\":\"not a problem\"}");
@@ -114,7 +114,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void aProblemOfAnySizeIsNotRead() {
+    void doesNotReadAnOversizedProblem() {
         String huge = "x".repeat(settings.maxResponseBytes());
         answer = problem(409, "application/problem+json", "{\"title\":\"" + huge + "\"}");
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status 409"));
@@ -145,7 +145,7 @@ class HttpGatewayTest {
 
     @ParameterizedTest
     @ValueSource(ints = {201, 204, 400, 404, 409, 429, 500})
-    void anyOtherStatusSaysNothing(int status) {
+    void anyOtherStatusIsUnusable(int status) {
         answer = exchange -> write(exchange, status, DONE);
 
         assertThat(post("")).isEqualTo(new CallResult.Unusable("status " + status));
@@ -153,7 +153,7 @@ class HttpGatewayTest {
 
     @ParameterizedTest
     @ValueSource(ints = {502, 503, 504})
-    void aGatewayErrorIsAsGoodAsNoAnswer(int status) {
+    void gatewayErrorCountsAsNoAnswer(int status) {
         answer = exchange -> write(exchange, status, DONE);
 
         assertThat(post("")).isEqualTo(new CallResult.NoAnswer("status " + status));
@@ -173,14 +173,14 @@ class HttpGatewayTest {
                 "{\"results\":{}}",
                 "{\"results\":[{\"transaction\":\"x\",\"branch\":\"1\"}]}"
             })
-    void anAnswerThatIsNotOneSaysNothing(String body) {
+    void malformedResponseIsUnusable(String body) {
         answer = exchange -> write(exchange, 200, body);
 
         assertThat(post("")).isInstanceOf(CallResult.Unusable.class);
     }
 
     @Test
-    void anAnswerThatIsTooLargeIsNotRead() {
+    void doesNotReadAnOversizedResponse() {
         answer = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes()) + DONE);
 
         assertThat(post("")).isInstanceOfSatisfying(CallResult.Unusable.class, unusable -> assertThat(unusable.why())
@@ -188,21 +188,21 @@ class HttpGatewayTest {
     }
 
     @Test
-    void anAnswerOfJustTheSizeIsRead() {
+    void readsAResponseOfExactlyTheMaximumSize() {
         answer = exchange -> write(exchange, 200, " ".repeat(settings.maxResponseBytes() - DONE.length()) + DONE);
 
         assertThat(post("")).isInstanceOf(CallResult.Answered.class);
     }
 
     @Test
-    void silenceIsNoAnswer() {
+    void timeoutCountsAsNoAnswer() {
         answer = exchange -> hang();
 
         assertThat(call(base(), SHORT)).isInstanceOf(CallResult.NoAnswer.class);
     }
 
     @Test
-    void anAnswerThatTricklesInIsNoAnswer() {
+    void tricklingResponseTimesOut() {
         answer = exchange -> {
             exchange.sendResponseHeaders(200, 0);
             OutputStream out = exchange.getResponseBody();
@@ -213,14 +213,14 @@ class HttpGatewayTest {
             }
         };
 
-        // On a busy machine not even its beginning may have come.
+        // On a busy machine, even the start of the response may not have arrived.
         assertThat(call(base(), SHORT))
                 .isInstanceOfSatisfying(CallResult.NoAnswer.class, nothing -> assertThat(nothing.why())
                         .matches("no (complete )?answer within PT0.3S"));
     }
 
     @Test
-    void nobodyListeningIsNotReached() throws IOException {
+    void closedPortCountsAsNotReached() throws IOException {
         int free;
         try (ServerSocket socket = new ServerSocket(0)) {
             free = socket.getLocalPort();
@@ -250,7 +250,7 @@ class HttpGatewayTest {
     }
 
     @Test
-    void aNameThatTurnsOutToBeThisMachineIsNotConnectedTo() throws UnknownHostException {
+    void doesNotConnectToANameThatResolvesToThisMachine() throws UnknownHostException {
         CheckedResolver resolver = new CheckedResolver(allowed, names("127.0.0.1", "10.0.0.7"));
         CheckedResolver onlyLoopback = new CheckedResolver(allowed, names("127.0.0.1"));
 

@@ -17,7 +17,7 @@ import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A recording of the flight recorder tells of each call how long it took and what came of it. */
+/** Tests that a flight recording contains the duration and result of each call. */
 class RecordedGatewayTest {
 
     private static final String ADDRESS = "http://recorded.test";
@@ -27,10 +27,10 @@ class RecordedGatewayTest {
     private Path directory;
 
     @Test
-    void aCallIsRecordedWithItsLengthAndResult() throws IOException {
+    void recordsACallWithItsDurationAndResult() throws IOException {
         Path file = directory.resolve("recording.jfr");
         RecordedGateway gateway = new RecordedGateway(callback -> {
-            // The length of the call is what is measured.
+            // The test measures the call's duration.
             LockSupport.parkNanos(CALL.toNanos());
             return new CallResult.NotReached("nobody is there");
         });

@@ -32,13 +32,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Callbacks to a participant that takes them from its coordinators only. */
+/** Tests callbacks to a participant that accepts only its coordinators' client certificates. */
 class TlsGatewayTest {
 
     private static final Authority SERVICES = Authority.named("services");
     private static final Authority COORDINATORS = Authority.named("coordinators");
 
-    /** Of the same name, so that its certificates are shown to those who want one of the other. */
+    /** Has the real CA's name, so that clients present its certificates to a server that requests the real CA's. */
     private static final Authority IMPOSTOR = Authority.named("coordinators");
 
     private final List<String> callers = new CopyOnWriteArrayList<>();
@@ -111,9 +111,12 @@ class TlsGatewayTest {
         assertThat(callers).containsExactly("CN=coordinator");
     }
 
-    /** Refused after the caller's side of the handshake: as a rule it hears why, and sometimes only that it is cut off. */
+    /**
+     * The rejection follows the client's side of the handshake: the client usually receives the reason, but sometimes
+     * only a closed connection.
+     */
     @Test
-    void whoHasNoneOfTheCoordinatorsAuthorityIsRefused() throws IOException {
+    void participantRejectsAClientWithoutACertificateOfTheCoordinatorCa() throws IOException {
         own.set(IMPOSTOR.certify("coordinator").trusting(SERVICES));
         assertThat(post()).isInstanceOfAny(CallResult.NotReached.class, CallResult.NoAnswer.class);
 
@@ -124,7 +127,7 @@ class TlsGatewayTest {
     }
 
     @Test
-    void aParticipantOfAnotherAuthorityIsToldNothing() throws IOException {
+    void sendsNothingToAParticipantOfAnUntrustedCa() throws IOException {
         own.set(COORDINATORS.certify("coordinator").trusting(COORDINATORS));
 
         assertThat(post()).isInstanceOfSatisfying(CallResult.NotReached.class, refused -> assertThat(refused.why())
@@ -133,7 +136,7 @@ class TlsGatewayTest {
     }
 
     @Test
-    void aChangedCertificateIsShownFromTheNextConnectionOn() throws IOException {
+    void presentsAChangedCertificateFromTheNextConnectionOn() throws IOException {
         try (ConnectionPool pool = new ConnectionPool("test", settings, allowed)) {
             post(pool);
             own.set(COORDINATORS.certify("renewed").trusting(SERVICES));

@@ -16,7 +16,7 @@ class TracesTest {
     private static final TraceParent OTHER = new TraceParent(2, 2, 2, (byte) 0);
 
     @Test
-    void oneTraceIsToldByTheHeader() {
+    void singleTraceIsSentInTheHeader() {
         Traces traces = new Traces(Map.of(ONE, TRACE, TWO, TRACE));
 
         assertThat(traces.header()).isEqualTo(TRACE.toString());
@@ -24,7 +24,7 @@ class TracesTest {
     }
 
     @Test
-    void ofManyEachIsToldWithItsBranches() {
+    void multipleTracesAreSentWithTheirBranches() {
         Traces traces = new Traces(Map.of(ONE, TRACE, TWO, OTHER));
 
         assertThat(traces.header()).isIn(TRACE.toString(), OTHER.toString());
@@ -34,7 +34,7 @@ class TracesTest {
     }
 
     @Test
-    void withoutATraceNothingIsSaid() {
+    void sendsNoTraceContextWithoutATrace() {
         Traces traces = new Traces(Map.of());
 
         assertThat(traces.header()).isNull();

@@ -112,7 +112,7 @@ class ChannelTest {
     }
 
     @Test
-    void findsOutThroughTheSparePollThatAnInstanceDiedWhileWorking() {
+    void detectsThroughTheSparePollThatABusyInstanceDied() {
         CompletableFuture<CallResult> result = channel.offer(order("a"), WITHIN, 0);
         assertThat(poll(0, 0)).isDone();
         CompletableFuture<PollResponse> spare = poll(1, 0);

@@ -24,7 +24,7 @@ import org.apache.ratis.util.ProtoUtils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower acknowledges what it has, and nothing else: the leader counts on it. */
+/** Tests that a follower acknowledges only entries that it has stored, because the leader relies on that. */
 class AcknowledgedAppendTest {
 
     private static final long TERM = 1;
@@ -33,9 +33,9 @@ class AcknowledgedAppendTest {
     @TempDir
     Path directory = Path.of("");
 
-    /** As after a lost answer or a change of leader: the same entry again, and what has come since. */
+    /** After a lost response or a leader change, the leader resends an entry together with newer ones. */
     @Test
-    void entriesThatComeWithOneThatIsBeingFlushedAreNotAcknowledgedUnheard() throws IOException {
+    void entriesSentWithOneBeingFlushedAreStoredBeforeAcknowledgement() throws IOException {
         try (Cluster three = new Cluster(directory, 3)) {
             RatisLog follower = three.start("n2");
             for (long next = 0; next < 3 * ROUNDS; next += 3) {
@@ -50,7 +50,10 @@ class AcknowledgedAppendTest {
         }
     }
 
-    /** Twice at once, as after a lost connection: the log takes the second one for done, being written or not. */
+    /**
+     * After a lost connection the same append can run twice concurrently. The log treats the second as done even while
+     * the first is being written.
+     */
     @Test
     void anAppendThatIsRepeatedWhileItIsFlushedIsAcknowledgedAfterTheFlush() throws IOException {
         try (Cluster three = new Cluster(directory, 3)) {
@@ -72,7 +75,7 @@ class AcknowledgedAppendTest {
     }
 
     @Test
-    void leadersAreAnsweredByThat() {
+    void serverHandlesAppendsThroughDurableRpc() {
         try (Cluster three = new Cluster(directory, 3)) {
             assertThat(three.start("n2").server().getFactory().getClass().getEnclosingClass())
                     .isEqualTo(DurableRpc.class);

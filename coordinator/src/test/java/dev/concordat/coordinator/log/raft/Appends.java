@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 
-/** One client that begins one transaction after the other and remembers which were acknowledged. */
+/** A client that begins transactions sequentially and records which were acknowledged. */
 final class Appends implements AutoCloseable {
 
     private final Supplier<RatisLog> log;
@@ -35,7 +35,7 @@ final class Appends implements AutoCloseable {
         return new Appends(log);
     }
 
-    /** Waits until some more were acknowledged. */
+    /** Waits for the given number of further acknowledgements. */
     void go(int more) {
         int before = acknowledged.size();
         Awaitility.await().atMost(Cluster.BOUND).until(() -> acknowledged.size() >= before + more);

@@ -15,7 +15,7 @@ import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.junit.jupiter.api.Test;
 
-/** Never report unknown as refused. */
+/** Tests that an append with an unknown outcome is never reported as refused. */
 class AttemptTest {
 
     private static final RaftGroupMemberId MEMBER =
@@ -44,13 +44,13 @@ class AttemptTest {
     }
 
     @Test
-    void anythingElseIsUnknown() {
+    void anyOtherFailureIsUnknown() {
         assertThat(of(new RaftException("?"), true)).isInstanceOf(Attempt.Unknown.class);
         assertThat(of(new RaftException("?"), false)).isInstanceOf(Attempt.Unknown.class);
     }
 
     @Test
-    void anAnswerIsReadLikeAFailure() {
+    void replyIsClassifiedLikeAnException() {
         RaftClientReply.Builder reply = RaftClientReply.newBuilder()
                 .setClientId(ClientId.randomId())
                 .setServerId(MEMBER)

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLContext;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
-/** Some nodes in this process, below one directory. */
+/** A cluster of in-process nodes under one directory. */
 final class Cluster implements AutoCloseable {
 
     static final Duration BOUND = Duration.ofSeconds(30);
@@ -31,7 +31,7 @@ final class Cluster implements AutoCloseable {
 
     private static final AtomicInteger COUNT = new AtomicInteger();
 
-    /** One of its own, as clusters of one process share what Ratis keeps for each group. */
+    /** Unique, because clusters in one process share the state that Ratis keeps per group. */
     final String id = "test-" + COUNT.incrementAndGet();
 
     private final Path directory;
@@ -40,21 +40,21 @@ final class Cluster implements AutoCloseable {
     private final Map<String, RaftOptions.Member> joining = new TreeMap<>();
     private final Map<String, RatisLog> running = new ConcurrentSkipListMap<>();
 
-    /** Bytes free for a node, plenty where nothing is said. */
+    /** Free bytes per node; plenty by default. */
     final Map<String, Long> free = new ConcurrentHashMap<>();
 
-    /** With which certificates a node speaks to others; none where nothing is said. */
+    /** The TLS context with which a node talks to the others; none by default. */
     final Map<String, Supplier<SSLContext>> tls = new ConcurrentHashMap<>();
 
-    /** How long a node waits for a leader before it asks for votes; a second where nothing is said. */
+    /** The election timeout per node; one second by default. */
     final Map<String, Duration> election = new ConcurrentHashMap<>();
 
-    /** The members as a node is configured with them; their real addresses by default. */
+    /** The member list that each node is configured with; the real addresses by default. */
     final Map<String, List<RaftOptions.Member>> views = new ConcurrentHashMap<>();
 
     private final Map<String, NodeVitals> vitals = new ConcurrentHashMap<>();
 
-    /** Why nodes halted, had this not been a test. */
+    /** The reasons for which nodes would have halted outside a test. */
     final Queue<String> halts = new ConcurrentLinkedQueue<>();
 
     Cluster(Path directory, int size) {
@@ -82,7 +82,7 @@ final class Cluster implements AutoCloseable {
                 joins != null,
                 snapshotEvery,
                 FLOOR,
-                // Slower than in production, because the machine that runs tests may stand still for a while.
+                // Slower than in production, because the test machine may pause for a while.
                 new RaftOptions.Timing(
                         shortest, shortest.multipliedBy(2), Duration.ofSeconds(10), Duration.ofSeconds(15)),
                 defaults.clock(),
@@ -111,7 +111,7 @@ final class Cluster implements AutoCloseable {
         return start(node, observers);
     }
 
-    /** Gives a node that is down another address, in its own settings alone. */
+    /** Gives a stopped node another address, in its own settings only. */
     void move(String node) {
         members.replaceAll(member ->
                 member.node().equals(node) ? new RaftOptions.Member(node, member.host(), Ports.free()) : member);
@@ -136,7 +136,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Ends the node without a word to the others, as if it had died. */
+    /** Stops the node without notifying the others, as in a crash. */
     void crash(String node) {
         @Nullable RatisLog log = running.remove(node);
         if (log != null) {
@@ -144,7 +144,7 @@ final class Cluster implements AutoCloseable {
         }
     }
 
-    /** Whether the node runs and nobody closed it behind this object's back. */
+    /** Returns whether the node is running and was not closed directly. */
     boolean runs(String node) {
         return running.containsKey(node) && log(node).status().role() != LogStatus.Role.DOWN;
     }

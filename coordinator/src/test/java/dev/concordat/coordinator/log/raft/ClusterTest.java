@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Restarts, lost leaders, and nodes that were left behind. */
+/** Tests restarts, leader failures and lagging nodes. */
 @Execution(ExecutionMode.CONCURRENT)
 class ClusterTest {
 
@@ -104,7 +104,7 @@ class ClusterTest {
     }
 
     @InTurn
-    void aReadOnAnyNodeContainsWhatAnotherAcknowledged() {
+    void readOnAnyNodeIncludesAppendsAcknowledgedByAnother() {
         Cluster three = cluster(3, 1_000);
         three.startAll();
         three.leader();
@@ -120,7 +120,7 @@ class ClusterTest {
     }
 
     @InTurn
-    void aNodeThatWasLeftBehindGetsASnapshot() {
+    void laggingNodeReceivesASnapshot() {
         Cluster three = cluster(3, 1_000);
         three.startAll();
         String behind = three.follower();
@@ -141,7 +141,7 @@ class ClusterTest {
         assertThat(three.halts).isEmpty();
     }
 
-    /** F3: the next leader sends it anew, and nothing of the first half is taken for a state. */
+    /** F3: the next leader resends the snapshot, and the partial first copy is never loaded as a state. */
     @InTurn
     void aSnapshotWhoseSenderDiesMidwayIsSentByTheNextLeader() {
         Cluster three = cluster(3, 1_000_000);
@@ -175,7 +175,7 @@ class ClusterTest {
         }
     }
 
-    /** Transactions with names as long as they may be, in entries as large as they may be. */
+    /** Begins transactions with names of maximum length, in entries of maximum size. */
     private static void beginMany(RatisLog log, int entries) {
         for (int i = 0; i < entries; i++) {
             int from = 1_000_000 + i * EntryCodec.MAX_COMMANDS;
@@ -188,7 +188,7 @@ class ClusterTest {
     }
 
     @InTurn
-    void anAppendOnAFollowerIsAnsweredThoughTheLeaderDies() {
+    void appendOnAFollowerSucceedsAlthoughTheLeaderDies() {
         Cluster three = cluster(3, 1_000_000);
         three.startAll();
         String leader = three.leader();

@@ -63,7 +63,7 @@ class CoordinatorStateMachineTest {
     }
 
     @Test
-    void anOrderlyStopDoesNotHalt() throws IOException {
+    void gracefulShutdownDoesNotHaltTheNode() throws IOException {
         machine.stopping();
 
         machine.close();
@@ -80,14 +80,14 @@ class CoordinatorStateMachineTest {
     }
 
     @Test
-    void theLeaderLetsNothingIntoTheLogThatItCannotRead() throws IOException {
+    void leaderRejectsEntriesThatItCannotDecode() throws IOException {
         TransactionContext transaction = machine.startTransaction(request(new byte[] {1, 2, 3}));
 
         assertThat(transaction.getException()).isNotNull();
     }
 
     @Test
-    void whereMemoryIsShortWhatHasBegunIsCommittedAndNothingElse() throws IOException {
+    void lowMemoryAllowsCommitsOfBegunTransactionsOnly() throws IOException {
         TransactionId begun = TransactionId.of(NOW.toEpochMilli(), new byte[TransactionId.RANDOM_BYTES]);
         TransactionId other = TransactionId.of(NOW.toEpochMilli() + 1, new byte[TransactionId.RANDOM_BYTES]);
         replica.apply(0, entry(new Command.Begin(begun, null, Duration.ofMinutes(1))));
@@ -107,7 +107,7 @@ class CoordinatorStateMachineTest {
     }
 
     @Test
-    void anAppendCountsAsInTheLogFromItsAppendingOn() throws IOException {
+    void appendCountsAsInTheLogFromPreAppendOn() throws IOException {
         TransactionContext transaction = machine.startTransaction(request(entry()));
         appends.expect(9);
         assertThat(appends.reachedLog(9)).isFalse();
@@ -127,7 +127,7 @@ class CoordinatorStateMachineTest {
     }
 
     @Test
-    void whoIsStoppingInOrderIsNotHaltedForALeadershipThatComesTooLate() throws Exception {
+    void lateLeadershipDoesNotHaltANodeThatIsShuttingDown() throws Exception {
         CoordinatorStateMachine leader = leaderWhoseObserversFail();
         leader.stopping();
 
@@ -148,7 +148,7 @@ class CoordinatorStateMachineTest {
         try {
             leader.initialize(server, RaftGroupId.randomId(), answering(RaftStorage.class, Map.of()));
         } catch (IllegalStateException noStorage) {
-            // The server is known by now, and nothing is stored here.
+            // The state machine has its server by now, and this test stores nothing.
         }
         return leader;
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node never starts from a directory that it cannot trust, and says what to do. */
+/** Tests that a node never starts from a directory that it cannot trust, and that its error gives the fix. */
 @OneClusterAtATime
 class DamagedDirectoryTest {
 
@@ -149,7 +149,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
-    void anEmptySnapshotWithADigestOfNothingIsRefused() throws IOException {
+    void anEmptySnapshotWithAMatchingDigestIsRefused() throws IOException {
         Path snapshot = find("snapshot.");
         Files.write(snapshot, new byte[0]);
         Files.writeString(

@@ -26,7 +26,7 @@ class DurableAppendsTest {
     private final ScriptedFollower follower = new ScriptedFollower();
 
     @Test
-    void anAppendIsAnsweredWhenItsEntriesAreFlushed() throws IOException {
+    void appendCompletesWhenItsEntriesAreFlushed() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> answer = appends.append(follower, entries(5, 2));
         assertThat(answer).isNotDone();
 
@@ -53,7 +53,7 @@ class DurableAppendsTest {
     }
 
     @Test
-    void anAppendDoesNotWaitForThoseBehindIt() throws IOException {
+    void appendDoesNotWaitForLaterAppends() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> first = appends.append(follower, entries(5, 2));
         CompletableFuture<AppendEntriesReplyProto> next = appends.append(follower, entries(7, 1));
 
@@ -65,7 +65,7 @@ class DurableAppendsTest {
     }
 
     @Test
-    void whatIsNotInTheLogForGoodIsNotAcknowledged() throws IOException {
+    void doesNotAcknowledgeEntriesThatAreNotDurable() throws IOException {
         CompletableFuture<AppendEntriesReplyProto> answer = appends.append(follower, entries(5, 1));
 
         follower.answerNext(AppendResult.SUCCESS, 5);
@@ -84,9 +84,9 @@ class DurableAppendsTest {
         assertThatThrownBy(answer::join).hasMessageContaining("cannot be acknowledged");
     }
 
-    /** As when a snapshot is installed over writes that are waiting. */
+    /** This happens when a snapshot is installed over pending writes. */
     @Test
-    void aWriteThatNeverEndsIsNotWaitedForForEver() throws IOException {
+    void stopsWaitingForAWriteThatNeverCompletes() throws IOException {
         var unused = appends.append(follower, entries(5, 1));
         follower.unanswered.remove();
         follower.flushed.add(6L);

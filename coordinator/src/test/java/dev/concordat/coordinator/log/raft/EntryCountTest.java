@@ -16,12 +16,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Each entry is written, flushed and sent to every node, whatever is in it. */
+/**
+ * Counts entries, flushes and messages, because every entry is written, flushed and sent to every node regardless of
+ * its content.
+ */
 @Isolated("a recording of the flight recorder has what all do in this JVM")
 class EntryCountTest {
 
     @Test
-    void whatIsAppendedIsAllThatIsInTheLog(@TempDir Path directory) {
+    void logContainsOnlyTheAppendedEntries(@TempDir Path directory) {
         try (Cluster one = new Cluster(directory, 1)) {
             one.startAll();
             one.leader();
@@ -37,12 +40,12 @@ class EntryCountTest {
         }
     }
 
-    /** The disk is what whoever appends waits for. */
+    /** The flush is the part of an append that the caller waits for. */
     @Test
     void anEntryIsForcedToTheDiskOnce(@TempDir Path directory) throws IOException {
         assertThat(whileTwentyAreAppended(directory, 1, "jdk.FileForce"))
                 .filteredOn(event -> event.getString("path").startsWith(directory.toString()))
-                // An election on a busy machine would bring an entry of its own.
+                // An election on a busy machine would add an entry.
                 .hasSizeBetween(20, 25);
     }
 
@@ -50,11 +53,11 @@ class EntryCountTest {
     void anEntryIsOneMessageToEachFollower(@TempDir Path directory) throws IOException {
         assertThat(whileTwentyAreAppended(directory, 3, "dev.concordat.Message"))
                 .filteredOn(event -> event.getInt("entries") > 0)
-                // A follower that falls behind gets several in one, and an election would bring an entry of its own.
+                // A lagging follower receives several entries per message, and an election would add an entry.
                 .hasSizeBetween(20, 45);
     }
 
-    /** What the flight recorder has of that kind, from one entry after the other. */
+    /** Returns the flight recorder events of the given type from twenty sequential appends. */
     private static List<RecordedEvent> whileTwentyAreAppended(Path directory, int nodes, String kind)
             throws IOException {
         Path recorded = directory.resolve("recorded.jfr");

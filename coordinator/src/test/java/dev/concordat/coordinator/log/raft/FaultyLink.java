@@ -47,7 +47,7 @@ final class FaultyLink implements AutoCloseable {
             try {
                 relay(listener.accept());
             } catch (IOException closedOrTargetDown) {
-                // The caller sees a closed connection, and tries again.
+                // The caller sees a closed connection and retries.
             }
         }
     }
@@ -94,7 +94,7 @@ final class FaultyLink implements AutoCloseable {
                     }
                 }
             } catch (IOException closed) {
-                // By either end.
+                // Closed by either end.
             }
         }
     }

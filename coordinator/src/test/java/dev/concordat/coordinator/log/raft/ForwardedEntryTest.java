@@ -22,18 +22,18 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a follower passes on to the leader. */
+/** Tests entries that a follower forwards to the leader. */
 @OneClusterAtATime
 class ForwardedEntryTest {
 
-    /** Half of it goes by between two heartbeats: longer than anybody here waits for an answer. */
+    /** An election timeout whose half, the heartbeat interval, is longer than any wait for a response in this test. */
     private static final Duration LONG = Duration.ofMinutes(2);
 
-    /** Appends of each node. */
+    /** The number of appends per node. */
     private static final int EACH = 40;
 
     @Test
-    void whoAsksAFollowerDoesNotWaitForTheNextHeartbeat(@TempDir Path directory) {
+    void appendOnAFollowerDoesNotWaitForTheNextHeartbeat(@TempDir Path directory) {
         try (Cluster three = new Cluster(directory, 3)) {
             three.election.put("n2", LONG);
             three.election.put("n3", LONG);
@@ -42,7 +42,7 @@ class ForwardedEntryTest {
             three.log("n1").membership().handOver("n2");
             assertThat(three.leader()).isEqualTo("n2");
 
-            // After the first the leader may have something to say anyway.
+            // Repeated, because after the first append the leader may have a message to send anyway.
             for (int i = 0; i < 50; i++) {
                 append(three.log("n3"), List.of(new Command.Begin(Samples.id(i), null, Duration.ofMinutes(30))));
             }
@@ -59,7 +59,7 @@ class ForwardedEntryTest {
     }
 
     @Test
-    void whatAllNodesAppendAtOnceSharesEntriesAndEachGetsItsReplies(@TempDir Path directory) {
+    void concurrentAppendsOfAllNodesShareEntriesAndGetTheirReplies(@TempDir Path directory) {
         try (Cluster three = new Cluster(directory, 3)) {
             three.startAll();
             RatisLog leader = three.log(three.leader());
@@ -85,9 +85,11 @@ class ForwardedEntryTest {
         }
     }
 
-    /** Joint entries are under way and wait then; whoever was told something must have been told the truth. */
+    /**
+     * Joint entries are in flight or queued when the leader dies. Every outcome that a caller received must be true.
+     */
     @Test
-    void ifTheLeaderDiesWhatOthersHavePassedOnIsThereOrSaidNotToBe(@TempDir Path directory) {
+    void forwardedAppendsReportTrueOutcomesWhenTheLeaderDies(@TempDir Path directory) {
         try (Cluster three = new Cluster(directory, 3)) {
             three.startAll();
             raiseLevel(three);

@@ -15,7 +15,7 @@ class ForwardersTest {
     private final Forwarders forwarders = new Forwarders(now::get);
 
     @Test
-    void whoHasPassedSomethingOnIsRememberedForAsLongAsCallersWait() {
+    void remembersAForwardingNodeForAsLongAsCallersWait() {
         forwarders.passedOn(N2, true);
         now.addAndGet(Forwarders.LATELY.toNanos());
         forwarders.passedOn(N3, false);
@@ -32,7 +32,7 @@ class ForwardersTest {
     }
 
     @Test
-    void atFirstThereIsNobody() {
+    void hasNoForwardersInitially() {
         assertThat(forwarders.isLately(N2)).isFalse();
         assertThat(forwarders.hasWork()).isFalse();
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes, one of them with a disk that is nearly full (R3). */
+/** Tests three nodes, one of which has a nearly full disk (R3). */
 @OneClusterAtATime
 class FullDiskTest {
 
@@ -49,7 +49,7 @@ class FullDiskTest {
     }
 
     @Test
-    void aLeaderBelowTheFloorHandsOverToAFollowerWithRoomAndNobodyRefuses() {
+    void leaderLowOnDiskTransfersLeadershipAndNoNodeRejectsWork() {
         String leader = cluster().leader();
         String full = cluster().follower();
         cluster().free.put(full, Cluster.FLOOR - 1);
@@ -64,14 +64,14 @@ class FullDiskTest {
     }
 
     @Test
-    void belowTheFloorOfAllNoNodeBeginsAnythingAndEveryNodeFinishesWhatWasBegun() {
+    void clusterLowOnDiskRejectsNewWorkButFinishesBegunWork() {
         String leader = cluster().leader();
         String follower = cluster().follower();
         begin(leader);
         cluster().nodes().forEach(node -> cluster().free.put(node, Cluster.FLOOR - 1));
 
         awaitRefusal(leader);
-        // Awaited too: the leader may just have handed over to a node that has not looked at its disk since.
+        // Awaited too: the leader may just have transferred leadership to a node that has not checked its disk since.
         awaitRefusal(follower);
         append(follower, new Command.DecideAbort(Samples.id(0), AbortReason.REQUESTED, null, List.of()));
         append(leader, new Command.AdvanceTime());

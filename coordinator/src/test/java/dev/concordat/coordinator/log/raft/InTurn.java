@@ -9,8 +9,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A test of a class that runs beside others, itself one after the other: more clusters at once than there are processors
- * would hold elections of their own.
+ * Marks a test that runs sequentially within its class, while the class runs alongside others. More concurrent clusters
+ * than processors would cause spurious elections.
  */
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)

@@ -31,7 +31,7 @@ class JointAppendsTest {
 
     private static final RaftGroupId GROUP = RaftGroupId.randomId();
 
-    /** What has reached the log, and its answers, in order. */
+    /** The requests that have reached the log, and their replies, in order. */
     private final List<RaftClientRequest> sent = new CopyOnWriteArrayList<>();
 
     private final List<CompletableFuture<RaftClientReply>> answers = new ArrayList<>();
@@ -41,7 +41,7 @@ class JointAppendsTest {
     private long calls;
 
     @Test
-    void whatFindsEnoughUnderWaySharesTheNextEntry() throws IOException {
+    void appendsBeyondTheInFlightLimitShareTheNextEntry() throws IOException {
         List<CompletableFuture<RaftClientReply>> first = List.of(append("n1"), append("n2"));
         List<CompletableFuture<RaftClientReply>> later = List.of(append("n3"), append("n1"), append("n2"));
 
@@ -60,7 +60,7 @@ class JointAppendsTest {
     }
 
     @Test
-    void whileOthersAppendTooThereIsOneEntryAtATime() throws IOException {
+    void keepsOneEntryInFlightWhileOtherNodesAppend() throws IOException {
         others.set(true);
 
         send("n1");
@@ -72,7 +72,7 @@ class JointAppendsTest {
     }
 
     @Test
-    void anEntryThatGetsNoAnswerHoldsUpNobodyForLong() throws IOException {
+    void entryWithoutAReplyDelaysLaterAppendsOnlyBriefly() throws IOException {
         JointAppends impatient = appends(Duration.ofMillis(20));
         others.set(true);
 
@@ -88,7 +88,7 @@ class JointAppendsTest {
     }
 
     @Test
-    void whatAnEntryMustNotHoldIsRefusedAlone() throws IOException {
+    void rejectedPartDoesNotFailTheRestOfAJointEntry() throws IOException {
         send("n1");
         send("n2");
         CompletableFuture<RaftClientReply> large = append("n3");
@@ -107,7 +107,7 @@ class JointAppendsTest {
     }
 
     @Test
-    void whereTheLogIsLostNobodyGetsAnotherAnswer() throws IOException {
+    void logFailureFailsAllPartsWithoutResending() throws IOException {
         send("n1");
         send("n2");
         List<CompletableFuture<RaftClientReply>> joint = List.of(append("n3"), append("n1"));
@@ -120,7 +120,7 @@ class JointAppendsTest {
     }
 
     @Test
-    void anEntryIsNotLargerThanANodeTakes() throws IOException {
+    void jointEntryStaysWithinTheSizeLimit() throws IOException {
         send("n1");
         send("n2");
         String name = "x".repeat(EntryCodec.MAX_BYTES / 3);
@@ -135,7 +135,7 @@ class JointAppendsTest {
     }
 
     @Test
-    void untilAllNodesCanReadItEachEntryStaysByItself() throws IOException {
+    void doesNotJoinEntriesBelowTheRequiredFeatureLevel() throws IOException {
         level.decrementAndGet();
 
         for (int i = 0; i < 5; i++) {

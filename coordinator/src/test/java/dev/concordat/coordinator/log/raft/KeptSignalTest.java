@@ -10,9 +10,9 @@ class KeptSignalTest {
 
     private final AwaitForSignal signal = new PromptAppender.KeptSignal();
 
-    /** Else an entry that is appended while its appender looks at the one before would wait for a heartbeat. */
+    /** Otherwise an entry appended while the appender handles the previous one would wait for a heartbeat. */
     @Test
-    void whatIsSignalledBeforeTheWaitEndsIt() throws InterruptedException {
+    void signalSentBeforeTheWaitEndsTheWait() throws InterruptedException {
         signal.signal();
         signal.signal();
 

@@ -75,7 +75,7 @@ class LeaderPolicyTest {
     }
 
     @Test
-    void countsAnewInEachTerm() {
+    void resetsItsCountsInEachTerm() {
         assertThat(when(ACTS, i -> new Sample(i / LeaderPolicy.STALLED, 8, 7, List.of(responding(7)))))
                 .isEmpty();
     }
@@ -85,7 +85,7 @@ class LeaderPolicyTest {
         assertThat(when(ACTS, i -> sample(8, 7))).isEmpty();
     }
 
-    /** After which of 40 samples the decision is of that kind. */
+    /** Returns the samples, out of 40, after which the decision is of the given kind. */
     private static List<Integer> when(Predicate<Decision> kind, IntFunction<Sample> samples) {
         LeaderPolicy policy = new LeaderPolicy();
         return IntStream.range(0, 40)

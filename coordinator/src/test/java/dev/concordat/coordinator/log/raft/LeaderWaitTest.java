@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** How long an answer is waited for that hangs on one leader. */
+/** Tests how long a node waits for a response that depends on one leader. */
 @Timeout(30)
 class LeaderWaitTest {
 
@@ -25,7 +25,7 @@ class LeaderWaitTest {
     private final LeaderWait leaderWait = new LeaderWait(leader::get);
 
     @Test
-    void anAnswerEndsTheWait() throws Exception {
+    void responseEndsTheWait() throws Exception {
         assertThat(leaderWait.await(CompletableFuture.completedFuture("done"), N1, LONG))
                 .isEqualTo("done");
     }

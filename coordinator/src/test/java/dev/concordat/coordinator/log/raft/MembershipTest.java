@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Nodes that come, go, and change their part, in one process. */
+/** Tests adding and removing nodes and changing their roles, in one process. */
 @Execution(ExecutionMode.CONCURRENT)
 class MembershipTest {
 
@@ -55,7 +55,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void aNodeThatWaitsToBeAddedNeitherLeadsNorAnswers() {
+    void nodeWaitingToBeAddedNeitherLeadsNorServes() {
         cluster(1);
         cluster().join("n2");
 
@@ -66,7 +66,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void anIdleClusterTakesInAnEmptyNodeByItsLog() {
+    void idleClusterAddsAnEmptyNodeByLogReplication() {
         cluster(1);
         Appends.some(cluster().log("n1"), 0, 20);
         cluster().join("n2");
@@ -80,7 +80,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void anIdleClusterTakesInAnEmptyNodeBySnapshot() {
+    void idleClusterAddsAnEmptyNodeBySnapshot() {
         cluster(1);
         Appends.some(cluster().log("n1"), 0, 200);
         cluster().log("n1").takeSnapshot();
@@ -93,7 +93,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void aLeaderThatIsAboutToStopHandsOver() {
+    void stoppingLeaderTransfersLeadership() {
         cluster(3);
         String leader = cluster().leader();
 
@@ -136,7 +136,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void aVoterThatLostItsVoteLivesOnWhenTheLeaderDies() {
+    void demotedVoterKeepsReplicatingWhenTheLeaderDies() {
         cluster(3);
         cluster().join("n4");
         member("n1").seat(cluster().seat("n4", true), () -> {});
@@ -155,7 +155,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void ofTwoChangesAtOnceOneIsRefusedOrBothFollowEachOther() {
+    void concurrentChangesAreSerializedOrOneIsRefused() {
         cluster(3);
         cluster().join("n4");
         cluster().join("n5");
@@ -171,7 +171,7 @@ class MembershipTest {
         int done = (int) ends.stream()
                 .filter(end -> end instanceof MembershipChange.Done)
                 .count();
-        // A majority without n1 may have confirmed the second.
+        // A majority without n1 may have confirmed the second change.
         Awaitility.await().atMost(Cluster.BOUND).until(() -> members("n1").size() == 3 + done);
     }
 
@@ -179,7 +179,7 @@ class MembershipTest {
     void aChangeWhileANodeCatchesUpIsRefused() throws InterruptedException {
         cluster(1);
         cluster().join("n3");
-        // Nobody listens at n2, so that the leader waits for it.
+        // Nothing listens at n2's address, so the leader waits for it.
         ClusterMembership.Seat silent = new ClusterMembership.Seat("n2", ClosedPort.ADDRESS, true);
         CountDownLatch begun = new CountDownLatch(1);
         CompletableFuture<MembershipChange> first = later(() -> member("n1").seat(silent, begun::countDown));
@@ -197,13 +197,13 @@ class MembershipTest {
     }
 
     @InTurn
-    void aRemovedNodeSaysSoAndDisturbsNobodyAfterARestart() {
+    void removedNodeReportsItsRemovalAndDisturbsNoMemberAfterARestart() {
         cluster(3);
         String gone = cluster().follower();
         assertThat(member(gone).remove(gone, () -> {})).isEqualTo(new MembershipChange.Done(true));
         String leader = cluster().leader();
         Awaitility.await().atMost(Cluster.BOUND).until(() -> role(gone) == LogStatus.Role.REMOVED);
-        // For longer than the watchdog looks at a log that stands still.
+        // Longer than the watchdog tolerates a stalled log.
         Duration patience = Duration.ofSeconds(WatchPolicy.PATIENCE + 2);
         Awaitility.await().during(patience).atMost(patience.multipliedBy(2)).until(() -> cluster()
                 .halts
@@ -222,7 +222,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void aNodeRemovedWhileItWasDownFindsOutWhenItComesBack() {
+    void nodeRemovedWhileDownDetectsItsRemovalOnRestart() {
         cluster(3);
         String gone = cluster().follower();
         cluster().stop(gone);
@@ -239,7 +239,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void aLeaderThatIsRemovedHandsOverWhileAppendsFlow() {
+    void removedLeaderTransfersLeadershipUnderLoad() {
         cluster(3);
         String leader = cluster().leader();
         String other = cluster().follower();
@@ -261,7 +261,7 @@ class MembershipTest {
         String leader = cluster().leader();
         String alive = cluster().follower();
 
-        // At once: that the leader heard of the dead one a moment ago counts for nothing.
+        // Immediately: the leader's recent contact with the dead node must not count.
         AtomicBoolean begun = new AtomicBoolean();
         assertThat(member(leader).remove(alive, () -> begun.set(true))).isInstanceOf(MembershipChange.Refused.class);
         assertThat(begun).isFalse();
@@ -271,7 +271,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void theLastVoterStays() {
+    void lastVoterCannotBeRemovedOrDemoted() {
         cluster(1);
 
         assertThat(member("n1").remove("n1", () -> {})).isInstanceOf(MembershipChange.Refused.class);
@@ -298,7 +298,7 @@ class MembershipTest {
     }
 
     @InTurn
-    void membersAreKnownFromTheLogWhateverIsConfigured() {
+    void membersInTheLogOverrideTheConfiguredOnes() {
         cluster(3);
         cluster().join("n4");
         member("n1").seat(cluster().seat("n4", true), () -> {});
@@ -319,7 +319,7 @@ class MembershipTest {
         assertThat(cluster().halts).isEmpty();
     }
 
-    /** Not on the common pool: Ratis answers on it, and it has one thread where there are two processors. */
+    /** Avoids the common pool: Ratis responds on it, and it has only one thread on two processors. */
     private static CompletableFuture<MembershipChange> later(Supplier<MembershipChange> change) {
         return CompletableFuture.supplyAsync(change, Thread::startVirtualThread);
     }

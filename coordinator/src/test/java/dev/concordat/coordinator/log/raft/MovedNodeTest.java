@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes that come back at another address than the one under which the others look for them. */
+/** Tests nodes that restart at an address other than the one that the cluster has for them. */
 @OneClusterAtATime
 class MovedNodeTest {
 
@@ -16,11 +16,11 @@ class MovedNodeTest {
     Path directory = Path.of("");
 
     @Test
-    void whereOthersLookForItElsewhereItDoesNotStart() {
+    void nodeDoesNotStartIfOtherMembersHaveItsOldAddress() {
         try (Cluster cluster = new Cluster(directory, 3)) {
             cluster.startAll();
             cluster.leader();
-            // It has the others' addresses in its log then.
+            // After this read, its log contains the other nodes' addresses.
             assertThat(cluster.log("n2").read()).succeedsWithin(Cluster.BOUND);
             String known = cluster.options("n2").self().address();
             cluster.stop("n2");
@@ -35,7 +35,7 @@ class MovedNodeTest {
     }
 
     @Test
-    void aNodeThatWasAloneMayMoveAndTakeOthersIn() {
+    void singleNodeCanChangeItsAddressAndAddMembers() {
         try (Cluster cluster = new Cluster(directory, 1)) {
             cluster.start("n1");
             cluster.leader();

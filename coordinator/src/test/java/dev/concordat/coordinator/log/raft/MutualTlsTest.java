@@ -38,13 +38,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three nodes that show each other certificates, and others who would like to be among them. */
+/** Tests mutual TLS among three nodes, and the rejection of outsiders. */
 @Execution(ExecutionMode.CONCURRENT)
 class MutualTlsTest {
 
     private static final Authority AUTHORITY = Authority.named("cluster");
 
-    /** Of the same name, so that its certificates are shown to those who want one of the other. */
+    /** Has the real CA's name, so that clients present its certificates to a server that requests the real CA's. */
     private static final Authority IMPOSTOR = Authority.named("cluster");
 
     @TempDir
@@ -78,7 +78,7 @@ class MutualTlsTest {
     }
 
     @InTurn
-    void theyCommitAndSurviveTheirLeader() {
+    void nodesCommitOverTlsAndSurviveALeaderFailure() {
         Appends.some(nodes().log(nodes().follower()), 1, 2);
 
         nodes().crash(nodes().leader());
@@ -88,7 +88,7 @@ class MutualTlsTest {
         assertThat(nodes().halts).isEmpty();
     }
 
-    /** Who knocks at the log's port. */
+    /** The kinds of outsider that connect to the Raft port. */
     private enum Stranger {
         OF_ANOTHER_AUTHORITY,
         EXPIRED,
@@ -107,7 +107,7 @@ class MutualTlsTest {
     }
 
     @InTurn
-    void strangersCanNeitherAskNorAppend() throws IOException {
+    void outsidersCanNeitherQueryNorAppend() throws IOException {
         String leader = nodes().leader();
         SSLContext member = AUTHORITY.certify("n1").trusting(AUTHORITY);
         assertThat(ask(leader, member)).isPresent();
@@ -121,7 +121,7 @@ class MutualTlsTest {
     }
 
     @InTurn
-    void aNodeOfAnotherAuthorityCannotJoinAndCanWithACertificateOfTheirs() {
+    void nodeCanJoinOnlyWithACertificateOfTheClusterCa() {
         SSLContext foreign = IMPOSTOR.certify("n4").trusting(AUTHORITY);
         nodes().tls.put("n4", () -> foreign);
         nodes().join("n4");
@@ -136,7 +136,7 @@ class MutualTlsTest {
         assertThat(members.seat(nodes().seat("n4", true), () -> {})).isEqualTo(new MembershipChange.Done(true));
     }
 
-    /** As after an authority was replaced: those who stayed up accept the new, and the old no more. */
+    /** Simulates a CA rotation: nodes that keep running accept the new CA and reject the old one. */
     @InTurn
     void certificatesChangeWithoutARestart() {
         SSLContext old = AUTHORITY.certify("n1").trusting(AUTHORITY, IMPOSTOR);

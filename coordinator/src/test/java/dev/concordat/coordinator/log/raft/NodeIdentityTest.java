@@ -21,7 +21,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void theFirstStartWantsADirectoryOfItsOwn() throws IOException {
+    void firstStartRequiresADedicatedDirectory() throws IOException {
         Path foreign = Files.writeString(directory.resolve("accounts.csv"), "1,2");
 
         assertThatThrownBy(() -> of("concordat").check())
@@ -38,7 +38,7 @@ class NodeIdentityTest {
     }
 
     @Test
-    void anotherGenerationIsNamedWithItsProperty() throws IOException {
+    void generationMismatchNamesTheProperty() throws IOException {
         of("concordat/2").check();
 
         assertThatThrownBy(() -> of("concordat").check())

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Tests that mostly wait for elections, one after the other, while other tests run in their own lanes. With the lock on
- * the class, its methods come one after the other too.
+ * Runs tests that mostly wait for elections sequentially, while other tests run in parallel with them. The lock is on
+ * the class, so its methods run sequentially too.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

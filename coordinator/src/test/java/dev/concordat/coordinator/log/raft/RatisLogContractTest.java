@@ -19,10 +19,12 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract, kept by a cluster of one, by a leader, and by a follower. */
+/** Runs the log contract against a single node, a leader and a follower. */
 class RatisLogContractTest {
 
-    /** One cluster for all tests, since starting one takes seconds; a test that closed its node gets a new one. */
+    /**
+     * Shares one cluster among all tests, because a start takes seconds. A test that closes its node gets a new one.
+     */
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     abstract static class Clustered extends ReplicatedLogContract {
 
@@ -44,7 +46,7 @@ class RatisLogContractTest {
                 stop();
                 open();
             }
-            // Somebody else may lead by now.
+            // Another node may be the leader by now.
             node = leads() ? cluster().leader() : cluster().follower();
         }
 

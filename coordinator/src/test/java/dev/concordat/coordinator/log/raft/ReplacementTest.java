@@ -12,7 +12,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Nodes die for good and are replaced by new ones while a client works; {@code -Dconcordat.replacements=} says how often. */
+/**
+ * Tests replacing permanently failed nodes under client load. {@code -Dconcordat.replacements=} sets the number of
+ * replacements.
+ */
 @OneClusterAtATime
 class ReplacementTest {
 
@@ -63,7 +66,7 @@ class ReplacementTest {
                 .isTrue();
     }
 
-    /** As an operator would: what was not finished is asked for again. */
+    /** Makes the change and returns whether it is done. Like an operator, it repeats a change that did not finish. */
     private static boolean done(Supplier<MembershipChange> change) {
         for (int i = 0; i < 3; i++) {
             MembershipChange end = change.get();

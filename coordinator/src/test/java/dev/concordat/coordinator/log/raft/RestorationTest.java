@@ -25,7 +25,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An interrupted restore is done again or refused, never taken for a log. */
+/** Tests restoring from a backup. An interrupted restore is repeated or refused, and never mistaken for a valid log. */
 @OneClusterAtATime
 class RestorationTest {
 
@@ -35,10 +35,10 @@ class RestorationTest {
     @SuppressWarnings("NullAway.Init") // set by JUnit
     private Path directory;
 
-    @SuppressWarnings("NullAway.Init") // before each test
+    @SuppressWarnings("NullAway.Init") // set before each test
     private Cluster cluster;
 
-    @SuppressWarnings("NullAway.Init") // before each test
+    @SuppressWarnings("NullAway.Init") // set before each test
     private Path backup;
 
     @BeforeEach
@@ -81,9 +81,9 @@ class RestorationTest {
         restoration().requireFinished();
     }
 
-    /** As operations.md says: one node is restored, the others are added to it. */
+    /** Follows operations.md: one node is restored, and the others are added to it. */
     @Test
-    void aRestoredNodeTakesInASecondOne() throws IOException {
+    void restoredNodeAcceptsASecondMember() throws IOException {
         restoration().run(backup, cluster.id, 2, LOST_UNTIL);
 
         try (Cluster started = cluster) {
@@ -103,7 +103,7 @@ class RestorationTest {
     }
 
     @Test
-    void anInterruptedRestoreIsDoneAgain() throws IOException {
+    void interruptedRestoreIsRepeated() throws IOException {
         restoration().run(backup, cluster.id, 2, LOST_UNTIL);
         Files.move(file("raft"), file("raft.restoring"));
 
@@ -135,7 +135,7 @@ class RestorationTest {
     }
 
     @Test
-    void aDirectoryWithAnythingInItIsRefused() throws IOException {
+    void nonEmptyDirectoryIsRefused() throws IOException {
         Files.writeString(file("something"), "precious");
 
         assertThatThrownBy(() -> restoration().run(backup, cluster.id, 2, LOST_UNTIL))

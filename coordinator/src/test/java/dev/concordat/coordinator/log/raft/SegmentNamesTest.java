@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A segment that nobody noticed would not be there after a loss of power. */
+/** Tests the detection of new log segments. An undetected segment would not survive a power failure. */
 class SegmentNamesTest {
 
     private static final FileTime LONG_AGO = FileTime.from(Instant.parse("2026-01-01T00:00:00Z"));
@@ -33,13 +33,13 @@ class SegmentNamesTest {
     }
 
     @Test
-    void onlySegmentsAreNamed() throws IOException {
+    void listsOnlySegmentFiles() throws IOException {
         assertThat(names.present()).containsExactly("log_0-9");
     }
 
-    /** As it happens within a tick of the file system's clock. */
+    /** This happens within one tick of the file system's clock. */
     @Test
-    void aSegmentIsNoticedAlthoughTheDirectoryBearsTheSameTime() throws IOException {
+    void detectsASegmentAlthoughTheDirectoryTimestampIsUnchanged() throws IOException {
         names.present();
         FileTime before = Files.getLastModifiedTime(directory);
 

@@ -31,14 +31,14 @@ class SnapshotFilesTest {
     }
 
     @Test
-    void theDirectoryIsNotReadAgainForWhoAsksForTheLatest() throws IOException {
+    void returnsTheLatestSnapshotWithoutRereadingTheDirectory() throws IOException {
         files.write(AT, CoordinatorState.empty());
 
         assertThat(files.getLatestSnapshot()).isNull();
     }
 
     @Test
-    void whatIsPublishedIsTheLatest() throws IOException {
+    void publishedSnapshotBecomesTheLatest() throws IOException {
         SingleFileSnapshotInfo snapshot = files.write(AT, CoordinatorState.empty());
 
         files.publish(snapshot);
@@ -46,9 +46,9 @@ class SnapshotFilesTest {
         assertThat(files.getLatestSnapshot()).isEqualTo(snapshot);
     }
 
-    /** Ratis moves it into the directory, and has it loaded then. */
+    /** Ratis moves the snapshot into the directory and then has it loaded. */
     @Test
-    void whatTheLeaderHasSentIsTheLatestOnceItIsLoaded() throws IOException {
+    void snapshotFromTheLeaderBecomesTheLatestOnceLoaded() throws IOException {
         files.write(AT, CoordinatorState.empty());
 
         assertThat(files.load()).isEqualTo(CoordinatorState.empty());

@@ -37,7 +37,7 @@ class SnapshotWriterTest {
         assertThat(files.load()).isNull();
     }
 
-    /** Its term is asked for when the file is written, and no newer snapshot was found before. */
+    /** Blocks when its term is read, which happens while the file is written, after the check for a newer snapshot. */
     private record Slow(TermIndex at, CountDownLatch asked, CountDownLatch told) implements TermIndex {
 
         @Override
@@ -59,7 +59,7 @@ class SnapshotWriterTest {
     }
 
     @Test
-    void whatIsWrittenIsPublishedOnce() throws IOException {
+    void publishesAWrittenSnapshotOnce() throws IOException {
         told.countDown();
         writer.write();
 
@@ -68,7 +68,7 @@ class SnapshotWriterTest {
     }
 
     @Test
-    void oneThatIsDueTakesNoCarrierFromCallers() throws Exception {
+    void writesADueSnapshotOnAPlatformThread() throws Exception {
         told.countDown();
         CompletableFuture<Thread> writing = new CompletableFuture<>();
         SnapshotWriter watched = new SnapshotWriter(files, () -> {
@@ -83,9 +83,9 @@ class SnapshotWriterTest {
         assertThat(thread.isVirtual()).isFalse();
     }
 
-    /** Ratis would end the node: its snapshots never become older. */
+    /** Ratis would terminate the node, because its latest snapshot must never become older. */
     @Test
-    void aWriteThatWasUnderWayWhenANewerSnapshotCameIsNotPublished() throws Exception {
+    void doesNotPublishAWriteOvertakenByANewerSnapshot() throws Exception {
         FutureTask<Void> write = new FutureTask<>(() -> {
             writer.write();
             return null;

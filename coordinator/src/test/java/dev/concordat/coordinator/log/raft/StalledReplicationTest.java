@@ -24,9 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Three nodes whose connections freeze without an error. The tests run concurrently, since they only wait. */
+/** Tests three nodes whose connections freeze without an error. The tests run concurrently, since they only wait. */
 @Execution(ExecutionMode.CONCURRENT)
-@SuppressWarnings("NullAway.Init") // before each test
+@SuppressWarnings("NullAway.Init") // set before each test
 class StalledReplicationTest {
 
     /** The name of a transaction, and so part of its entry and of no heartbeat. */
@@ -125,7 +125,7 @@ class StalledReplicationTest {
                 .failFast(() -> !cluster.nodes().stream().allMatch(this::isConfirmed))
                 .until(() -> closedConnections() == closed);
 
-        // An election on a busy machine brings one entry.
+        // An election on a busy machine adds one entry.
         LogStatus after = status(leader);
         assertThat(after.indices().last() - before.indices().last()).isLessThanOrEqualTo(after.term() - before.term());
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What Ratis would only have logged. */
+/** Tests that a node halts on storage failures that Ratis would only log. */
 @OneClusterAtATime
 class StorageGuardTest {
 

@@ -16,7 +16,10 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 
-/** A leader that has applied nothing of its own term lets nobody read: Ratis would not ask whether it still leads. */
+/**
+ * Tests that a leader rejects reads until it has applied an entry of its own term. Until then, Ratis would not confirm
+ * that it still leads.
+ */
 class UnreadyLeaderTest {
 
     private static final CompletableFuture<ReadIndexReplyProto> ANSWER =
@@ -28,12 +31,12 @@ class UnreadyLeaderTest {
     }
 
     @Test
-    void aLeaderThatIsReadyAnswersThem() throws IOException {
+    void readyLeaderServesReads() throws IOException {
         assertThat(asked(true, true)).isSameAs(ANSWER);
     }
 
     @Test
-    void whoDoesNotLeadSaysSoItself() throws IOException {
+    void nonLeaderReturnsItsOwnResponse() throws IOException {
         assertThat(asked(false, false)).isSameAs(ANSWER);
     }
 

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cold start that takes several terms, as one follower sees it. The test plays the leaders. */
-@SuppressWarnings("NullAway.Init") // before each test
+/** Tests one follower during a cold start that takes several terms. The test acts as the leaders. */
+@SuppressWarnings("NullAway.Init") // set before each test
 class VerifiedCommitTest {
 
     private Cluster cluster;

@@ -38,7 +38,7 @@ class WatchPolicyTest {
     }
 
     @Test
-    void aLogThatMovesAgainIsForgiven() {
+    void logThatProgressesAgainIsNoLongerSuspect() {
         after(WatchPolicy.PATIENCE, i -> open(9, 7, 7, 7));
 
         assertThat(policy.look(open(9, 8, 7, 7))).isInstanceOf(Progress.Moving.class);
@@ -56,7 +56,7 @@ class WatchPolicyTest {
     }
 
     @Test
-    void aLogThatDoesNotAnswerIsStuck() {
+    void unresponsiveLogIsStuck() {
         policy.look(open(7, 7, 7, 7));
 
         assertThat(after(WatchPolicy.PATIENCE, i -> null))
@@ -70,10 +70,11 @@ class WatchPolicyTest {
     }
 
     @Test
-    void aPauseIsOneLookHoweverLongItWas() {
+    void processPauseOfAnyLengthCountsAsOneCheck() {
         after(3, i -> open(9, 7, 7, 7));
 
-        // What happens in a paused process between two looks is unknown here; there is no clock that could jump.
+        // The policy counts checks and has no clock that could jump, so it cannot see a process pause between two
+        // checks.
         assertThat(policy.look(null)).isInstanceOf(Progress.Moving.class);
     }
 

@@ -23,9 +23,12 @@ class WatchdogTest {
     @TempDir
     private Path directory;
 
-    /** With some collectors it takes longer than a log may be silent, and the world goes on meanwhile. */
+    /**
+     * With some collectors, a collection takes longer than a log may be unresponsive, and other threads keep running
+     * meanwhile.
+     */
     @Test
-    void aCollectionThatTakesLongKeepsNobodyFromLookingAtTheLog() throws InterruptedException {
+    void slowGarbageCollectionDoesNotBlockLogChecks() throws InterruptedException {
         Halt halt = (reason, cause) -> {};
         RaftOptions options =
                 RaftOptions.of("n1", "test", directory, List.of(new RaftOptions.Member("n1", "localhost", 24001)));
@@ -47,7 +50,7 @@ class WatchdogTest {
         }
     }
 
-    /** Is asked for its log, and closing. */
+    /** Returns a division that records requests for its log and fails as if it were closing. */
     private RaftServer.Division division() {
         return (RaftServer.Division) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {RaftServer.Division.class}, (self, method, arguments) -> {

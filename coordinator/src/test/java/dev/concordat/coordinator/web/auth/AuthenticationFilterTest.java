@@ -40,7 +40,7 @@ class AuthenticationFilterTest {
     }
 
     @Test
-    void oneCallTooManyIsToldWhenToComeAgain() throws Exception {
+    void callOverTheRateLimitGetsRetryAfter() throws Exception {
         AuthenticationFilter filter = filter(token -> Caller.named(token, Set.of(Role.CLIENT)), 1);
 
         assertThat(call(filter, "/v1/transactions", "shop").getStatus()).isEqualTo(200);
@@ -54,7 +54,7 @@ class AuthenticationFilterTest {
     }
 
     @Test
-    void aTokenThatNobodyCanJudgeNowIsNoWrongOne() throws Exception {
+    void tokenThatCannotBeVerifiedNowGetsServiceUnavailable() throws Exception {
         AuthenticationFilter filter = filter(
                 token -> {
                     throw new UnprovenException("the server is gone", new IOException());

@@ -65,7 +65,7 @@ class ClientCertificateTest {
     }
 
     @Test
-    void whoShowsNoneIsNotLetIn() throws Exception {
+    void rejectsACallerWithoutACertificate() throws Exception {
         assertThat(status(request("GET", true))).isEqualTo(401);
         assertThat(status(request("GET", false, certificate("ann")))).isEqualTo(401);
     }

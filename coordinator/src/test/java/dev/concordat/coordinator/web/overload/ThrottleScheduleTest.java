@@ -19,13 +19,13 @@ class ThrottleScheduleTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, -5 * SECOND, Long.MAX_VALUE})
-    void theFirstOfASecondAreToldAtOnce(long now) {
+    void firstRejectionsOfASecondAreNotDelayed(long now) {
         assertThat(takeAtOnce(ThrottleSchedule.PER_SECOND, now)).containsOnly(0);
         assertThat(turns.take(now)).isPositive();
     }
 
     @Test
-    void whoKeepsToThePaceNeverWaits() {
+    void rejectionsWithinTheRateAreNeverDelayed() {
         long each = SECOND / ThrottleSchedule.PER_SECOND + 1;
 
         assertThat(LongStream.range(0, 10L * ThrottleSchedule.PER_SECOND).map(i -> turns.take(i * each)))
@@ -33,7 +33,7 @@ class ThrottleScheduleTest {
     }
 
     @Test
-    void theOthersComeOneAfterTheOther() {
+    void rejectionsBeyondTheRateAreSpacedOut() {
         takeAtOnce(ThrottleSchedule.PER_SECOND, 0);
         long[] waits = takeAtOnce(ThrottleSchedule.PER_SECOND, 0);
 
@@ -42,7 +42,7 @@ class ThrottleScheduleTest {
     }
 
     @Test
-    void whoIsNewWaitsOnlyWhileOthersDoAndNotAllUntilTheSameMoment() {
+    void newClientsAreDelayedWithJitterOnlyWhileOthersWait() {
         assertThat(turns.ofNewcomer(0)).isZero();
         takeAtOnce(ThrottleSchedule.PER_SECOND, 0);
         assertThat(turns.ofNewcomer(0)).isZero();
@@ -57,7 +57,7 @@ class ThrottleScheduleTest {
     }
 
     @Test
-    void nobodyWaitsForLongHoweverManyThereAreNorAllUntilTheSameMoment() {
+    void delayIsCappedAndJitteredForAnyNumberOfClients() {
         takeAtOnce(100 * ThrottleSchedule.PER_SECOND, 0);
 
         assertThat(LongStream.of(takeAtOnce(1_000, 0)))

@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What the starter reads out of the coordinators' problems is what these promise. */
+/** Tests that the starter's interpretation of each coordinator problem matches the guarantee of that problem. */
 class ProblemContractTest {
 
     @ParameterizedTest
     @EnumSource(Problem.class)
-    void whoIsToldWhenToComeAgainKnowsThatNothingWasDecidedAndNobodyElse(Problem problem) {
+    void exactlyTheProblemsWithRetryAfterMeanNothingWasDecided(Problem problem) {
         RequestResult reply = RequestResult.of(problem.status(), problem.type().toString(), "", "n1");
 
         assertThat(reply instanceof RequestResult.NotDelivered).isEqualTo(problem.hasRetryAfter());
@@ -21,7 +21,7 @@ class ProblemContractTest {
 
     @ParameterizedTest
     @EnumSource(Problem.class)
-    void everyRejectionIsAnAnswerAndNoMereSilence(Problem problem) {
+    void everyRejectionCountsAsADefiniteResponse(Problem problem) {
         RequestResult reply = RequestResult.of(problem.status(), problem.type().toString(), "", "n1");
 
         assertThat(reply instanceof RequestResult.Answered)
@@ -29,7 +29,7 @@ class ProblemContractTest {
     }
 
     @Test
-    void anErrorOfWhichOnlyTheStatusIsKnownSaysNothingOfATransaction() {
+    void bareStatusNeverMapsToAProblemAboutATransaction() {
         assertThat(IntStream.range(400, 600)
                         .mapToObj(status -> ProblemAdvice.ofStatus(status).problem()))
                 .containsOnly(

@@ -19,12 +19,12 @@ class RetryAfterPolicyTest {
     }
 
     @Test
-    void aFewComeBackSoon() {
+    void fewRejectionsGetAShortRetryAfter() {
         assertThat(longestOf(40, 5 * SECOND)).isEqualTo(2);
     }
 
     @Test
-    void manyStayAwayForLongerUntilThereAreFewAgain() {
+    void manyRejectionsLengthenRetryAfterUntilTheyDecline() {
         longestOf(2_000, 5 * SECOND);
         assertThat(longestOf(200, 6 * SECOND)).isEqualTo(10);
         assertThat(longestOf(40, 7 * SECOND)).isBetween(3, 6);
@@ -32,7 +32,7 @@ class RetryAfterPolicyTest {
     }
 
     @Test
-    void whatWasLongAgoIsForgotten() {
+    void oldRejectionsNoLongerCount() {
         longestOf(2_000, 5 * SECOND);
 
         assertThat(longestOf(40, 9 * SECOND)).isEqualTo(2);

@@ -13,7 +13,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 
-/** A leader, n1, of three or five nodes. */
+/** Tests how a leader, n1, of three or five nodes confirms reads by heartbeats. */
 class ReadIndexHeartbeatsTest {
 
     private final Follower n2 = new Follower("n2");
@@ -23,7 +23,7 @@ class ReadIndexHeartbeatsTest {
     private int members = 3;
 
     @Test
-    void anAnswerToACallMadeSinceConfirmsARead() {
+    void replyToALaterCallConfirmsARead() {
         CompletableFuture<Long> read = read(7);
         assertThat(read).isNotDone();
 
@@ -33,16 +33,16 @@ class ReadIndexHeartbeatsTest {
     }
 
     @Test
-    void everyFollowerIsAskedAtOnce() {
+    void requestsAHeartbeatToEveryFollowerImmediately() {
         var unused = read(7);
 
         assertThat(n2.asked).isEqualTo(1);
         assertThat(n3.asked).isEqualTo(1);
     }
 
-    /** The one in Ratis 3.3.0 answers the second read without asking anybody. */
+    /** The class in Ratis 3.3.0 confirms the second read without contacting any follower. */
     @Test
-    void whatWasConfirmedForOneReadConfirmsNoLaterOne() {
+    void confirmationOfOneReadDoesNotConfirmALaterOne() {
         CompletableFuture<Long> first = read(7);
         answers(n2, n2.call());
         assertThat(first).isCompleted();
@@ -54,9 +54,9 @@ class ReadIndexHeartbeatsTest {
         assertThat(second).isCompletedWithValue(7L);
     }
 
-    /** The one in Ratis 3.3.0 has it wait for what the first one asked. */
+    /** The class in Ratis 3.3.0 makes the second read wait for the first read's heartbeat. */
     @Test
-    void anAnswerThatWasOnItsWayConfirmsOnlyTheReadThatAsked() {
+    void replyInFlightConfirmsOnlyTheReadThatRequestedIt() {
         CompletableFuture<Long> first = read(7);
         long before = n2.call();
         CompletableFuture<Long> second = read(7);
@@ -68,7 +68,7 @@ class ReadIndexHeartbeatsTest {
     }
 
     @Test
-    void anAnswerToAnEarlierCallConfirmsNothing() {
+    void replyToAnEarlierCallConfirmsNothing() {
         long before = n2.call();
         CompletableFuture<Long> read = read(7);
 
@@ -78,7 +78,7 @@ class ReadIndexHeartbeatsTest {
     }
 
     @Test
-    void aHeartbeatWhosePlaceAnAppendHasTakenIsAskedForAgain() {
+    void requestsAHeartbeatAgainIfAnAppendReplacedIt() {
         long before = n2.call();
         var unused = read(7);
 
@@ -89,7 +89,7 @@ class ReadIndexHeartbeatsTest {
     }
 
     @Test
-    void anAppenderThatWasReplacedConfirmsByCallsMadeSince() {
+    void replacedAppenderConfirmsByLaterCalls() {
         Follower earlier = new Follower("n2");
         long before = -1;
         for (int i = 0; i < 100; i++) {
@@ -119,7 +119,7 @@ class ReadIndexHeartbeatsTest {
     }
 
     @Test
-    void aFollowerThatFollowsAnotherConfirmsNothing() {
+    void followerOfAnotherLeaderConfirmsNothing() {
         CompletableFuture<Long> read = read(7);
 
         heartbeats.onAppendEntriesReply(n2.appender(), reply(n2.call(), false), this::isMajority);
@@ -141,7 +141,7 @@ class ReadIndexHeartbeatsTest {
     }
 
     @Test
-    void aLeaderThatLeadsNoMoreConfirmsNothing() {
+    void deposedLeaderConfirmsNothing() {
         CompletableFuture<Long> read = read(7);
 
         heartbeats.failListeners(new IllegalStateException("deposed"));
@@ -163,7 +163,7 @@ class ReadIndexHeartbeatsTest {
         heartbeats.onAppendEntriesReply(follower.appender(), reply(call, true), this::isMajority);
     }
 
-    /** With the leader itself. */
+    /** The majority includes the leader itself. */
     private boolean isMajority(Predicate<RaftPeerId> confirmed) {
         return 1 + others.stream().filter(each -> confirmed.test(each.id)).count() > members / 2;
     }
@@ -202,7 +202,7 @@ class ReadIndexHeartbeatsTest {
             return appender;
         }
 
-        /** The leader makes a call; its number. */
+        /** Records a call by the leader and returns its number. */
         long call() {
             return calls++;
         }

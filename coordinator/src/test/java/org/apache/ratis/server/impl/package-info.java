@@ -1,4 +1,4 @@
-/** Tests of the class that stands in for one of Ratis. */
+/** Tests of the patched class that replaces a Ratis server class. */
 @NullMarked
 package org.apache.ratis.server.impl;
 

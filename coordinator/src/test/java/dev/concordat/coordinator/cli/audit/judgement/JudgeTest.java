@@ -12,10 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Two tables: what must be found, and what is so near to it that it must not. */
+/** Tests every audit rule with two tables: cases that must produce a finding, and similar cases that must not. */
 class JudgeTest {
 
-    /** Found: with this severity. */
+    /** A case that produces a finding of this severity. */
     record Red(Rule rule, Severity severity, String when, Scene scene) {
         @Override
         public String toString() {
@@ -23,7 +23,7 @@ class JudgeTest {
         }
     }
 
-    /** Not found. */
+    /** A case that produces no finding. */
     record Green(Rule rule, String when, Scene scene) {
         @Override
         public String toString() {
@@ -47,7 +47,7 @@ class JudgeTest {
         return new Red(rule, Severity.NOTE, when, scene);
     }
 
-    /** Both branches are in the decision, in this state. */
+    /** Returns a scene whose decision covers both branches, each in the given state. */
     private static Scene pair(String state) {
         return new Scene().branch("1", "bank-a", "prepared", state).branch("2", "bank-b", "prepared", state);
     }
@@ -469,7 +469,7 @@ class JudgeTest {
 
     @ParameterizedTest
     @MethodSource({"contradictions", "doubts", "databases"})
-    void isFound(Red red) {
+    void ruleReportsTheFinding(Red red) {
         assertThat(red.scene().findings())
                 .filteredOn(finding -> finding.subject().rule() == red.rule())
                 .isNotEmpty()
@@ -478,13 +478,13 @@ class JudgeTest {
 
     @ParameterizedTest
     @MethodSource("sound")
-    void isNotFound(Green green) {
+    void ruleReportsNoFinding(Green green) {
         assertThat(green.scene().findings())
                 .noneMatch(finding -> finding.subject().rule() == green.rule());
     }
 
     @Test
-    void everyRuleStandsInBothTables() {
+    void everyRuleAppearsInBothTables() {
         Set<Rule> red = EnumSet.noneOf(Rule.class);
         Stream.of(contradictions(), doubts(), databases())
                 .flatMap(table -> table)
@@ -497,7 +497,7 @@ class JudgeTest {
     }
 
     @Test
-    void aTimeThatIsNotKeptIsNotNamed() {
+    void findingOmitsATimeThatIsNoLongerStored() {
         Scene summary = new Scene().summary().branch("1", "bank-a", "prepared", "committed");
 
         assertThat(summary.everInB("bank-a").committed().findings())
@@ -508,12 +508,12 @@ class JudgeTest {
     }
 
     @Test
-    void nothingIsFoundOfACommitThatIsWhole() {
+    void completeCommitProducesNoFinding() {
         assertThat(whole().findings()).isEmpty();
     }
 
     @Test
-    void nothingIsFoundOfAnAbortThatIsWhole() {
+    void completeAbortProducesNoFinding() {
         assertThat(pair("aborted")
                         .tombstone("a", "1", "bank-a")
                         .tombstone("b", "2", "bank-b")
@@ -523,13 +523,13 @@ class JudgeTest {
     }
 
     @Test
-    void theServerOfTwoDatabasesIsJudgedOnce() {
+    void checksAServerWithTwoDatabasesOnce() {
         assertThat(new Scene().server(with(false, true, "on", 100, 2, 50)).findings())
                 .hasSize(1);
     }
 
     @Test
-    void twoServersOfOneInnerAddressAreJudgedBoth() {
+    void checksBothServersThatShareAnInternalAddress() {
         assertThat(new Scene()
                         .server(with(false, true, "on", 100, 2, 50))
                         .otherServerOfB()
@@ -539,7 +539,7 @@ class JudgeTest {
     }
 
     @Test
-    void whatWasCutShortIsNotSaidToBeMissing() {
+    void doesNotReportBranchesAsMissingFromATruncatedList() {
         assertThat(pair("prepared").committing().findings())
                 .anyMatch(finding -> finding.text().contains("In no given database"));
         assertThat(pair("prepared").preparedCutShort().committing().findings())
@@ -547,7 +547,7 @@ class JudgeTest {
     }
 
     @Test
-    void aViolationThatChangesItsRuleStands() {
+    void keepsAViolationWhoseRuleChangesBetweenScans() {
         List<Finding> first = half("prepared").active().findings();
         List<Finding> second = half("committed").committed().findings();
 
@@ -558,7 +558,7 @@ class JudgeTest {
     }
 
     @Test
-    void aDoubtThatTurnsIntoAViolationIsNotReportedAfterOneLook() {
+    void doesNotReportAViolationThatWasOnlyADoubtInTheFirstScan() {
         List<Finding> first = pair("prepared").committing().findings();
         List<Finding> second = half("committed").committed().findings();
 
@@ -567,7 +567,7 @@ class JudgeTest {
     }
 
     @Test
-    void aParticipantThatWasSeenForTheFirstTimeMeanwhileHasADatabase() {
+    void participantFirstSeenInTheSecondScanHasADatabase() {
         Scene before = pair("committed").work("a", "1", "bank-a").committed();
         List<Finding> first = before.findings();
 
@@ -577,7 +577,7 @@ class JudgeTest {
     }
 
     @Test
-    void homesOfTwoLooksAreHomes() {
+    void mergesAParticipantsDatabasesFromBothScans() {
         Homes first = new Scene().work("a", "1", "bank-a").evidence().homes();
         Homes second = new Scene().work("b", "1", "bank-a").evidence().homes();
 
@@ -586,7 +586,7 @@ class JudgeTest {
     }
 
     @Test
-    void onlySomeOfManyUnreadableNamesAreNamed() {
+    void listsOnlySomeOfManyUnreadableNames() {
         Scene scene = new Scene();
         IntStream.range(0, 22).forEach(number -> scene.unreadable("concordat:" + number));
 
@@ -596,7 +596,7 @@ class JudgeTest {
     }
 
     @Test
-    void whatTheSecondLookDoesNotSeeIsNotReported() {
+    void dropsFindingsThatTheSecondScanDoesNotConfirm() {
         List<Finding> first = pair("prepared")
                 .prepared("a", "1", "bank-a", 3)
                 .prepared("b", "2", "bank-b", 3)
@@ -608,13 +608,13 @@ class JudgeTest {
     }
 
     @Test
-    void whatOnlyTheSecondLookSeesIsNotReported() {
+    void dropsFindingsThatOnlyTheSecondScanHas() {
         assertThat(Judge.standing(List.of(), half("committed").committed().findings()))
                 .isEmpty();
     }
 
     @Test
-    void whatBothLooksSeeIsReportedAsTheSecondSeesIt() {
+    void reportsConfirmedFindingsAsOfTheSecondScan() {
         List<Finding> first =
                 new Scene().prepared("a", "1", "bank-a", 58).unknown().findings();
         List<Finding> second =
@@ -625,7 +625,7 @@ class JudgeTest {
     }
 
     @Test
-    void findingsOfADatabaseStandAfterOneLook() {
+    void findingsAboutADatabaseNeedOnlyOneScan() {
         List<Finding> first = new Scene().cutShort().findings();
 
         assertThat(Judge.standing(first, List.of())).isEqualTo(first);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What the databases prove of a decision that a restore has lost. */
+/** Tests which outcome the databases prove for a decision that was lost in a restore. */
 class LossTest {
 
     private static Scene left() {
@@ -33,7 +33,7 @@ class LossTest {
     }
 
     @Test
-    void whatIsNotPreparedAnyMoreOrIsKnownNeedsNobody() {
+    void omitsTransactionsThatAreNotPreparedOrNotLost() {
         assertThat(Loss.of(new Scene().work("a", "1", "bank-a").lost().evidence()))
                 .isEmpty();
         assertThat(Loss.of(
@@ -42,7 +42,7 @@ class LossTest {
     }
 
     @Test
-    void theStatementNamesTheBranchAsTheStarterHasNamedIt() {
+    void statementUsesTheStartersNameForTheBranch() {
         PreparedBranch branch = Loss.of(left().evidence()).getFirst().prepared().getFirst();
 
         assertThat(Loss.statement(branch, true))

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Two databases, one transaction, and what the coordinators say; changed step by step by a test. */
+/** Builds audit evidence step by step: two databases, one transaction, and the coordinators' view of it. */
 final class Scene {
 
     static final TransactionId TRANSACTION = new TransactionId("01M7Z66XP0TCR9DVA21MSKNSQF");
@@ -41,13 +41,13 @@ final class Scene {
     private Instant startOfB = CREATED;
     private final SortedSet<String> everOfB = new TreeSet<>();
 
-    /** A branch is committed there. */
+    /** Adds a committed branch to the database. */
     Scene work(String database, String branch, String participant) {
         fence.add(new FenceRow(database, name(branch, participant), true));
         return this;
     }
 
-    /** A branch is aborted there. */
+    /** Adds an aborted branch to the database. */
     Scene tombstone(String database, String branch, String participant) {
         fence.add(new FenceRow(database, name(branch, participant), false));
         return this;
@@ -73,7 +73,7 @@ final class Scene {
         return this;
     }
 
-    /** A branch as the coordinators show it; those that have ended have acknowledged. */
+    /** Adds a branch to the coordinators' view. A finished branch counts as acknowledged. */
     Scene branch(String branch, String participant, @Nullable String vote, String state) {
         boolean acknowledged = !summary && (state.equals("committed") || state.equals("aborted"));
         branches.add(new BranchView(
@@ -81,13 +81,15 @@ final class Scene {
         return this;
     }
 
-    /** What comes after finished a while ago: the coordinators keep no times of its deliveries any more. */
+    /**
+     * Makes the transaction a summary for the calls that follow: the coordinators no longer store its delivery times.
+     */
     Scene summary() {
         summary = true;
         return this;
     }
 
-    /** Refused, which nobody acknowledges. */
+    /** Adds a refused branch, which is never acknowledged. */
     Scene refused(String branch, String participant) {
         branches.add(new BranchView(branch, participant, "refused", "aborted", 0, null, null, null));
         return this;
@@ -128,7 +130,7 @@ final class Scene {
         return this;
     }
 
-    /** Status and decision; the branches are those that were named before. */
+    /** Sets the status and decision of the transaction, with the branches added so far. */
     private Scene known(String status, @Nullable String decision) {
         word = new Word.Known(new TransactionView(
                 TRANSACTION.value(),
@@ -191,19 +193,19 @@ final class Scene {
         return this;
     }
 
-    /** Database b is on another server, whose inner address and port are the same. */
+    /** Moves database b to another server with the same internal address and port. */
     Scene otherServerOfB() {
         startOfB = CREATED.plusSeconds(1);
         return this;
     }
 
-    /** An old row of the participant is in database b, and none of late. */
+    /** Gives the participant an old row in database b, but no recent one. */
     Scene everInB(String participant) {
         everOfB.add(participant);
         return this;
     }
 
-    /** What the audit would have gathered. */
+    /** Returns the evidence that the audit would have collected. */
     Evidence evidence() {
         List<DatabaseReading> readings = List.of(reading("a"), reading("b"));
         SortedMap<TransactionId, Word> words = new TreeMap<>();

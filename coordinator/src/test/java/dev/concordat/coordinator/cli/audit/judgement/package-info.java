@@ -1,4 +1,4 @@
-/** Tests of every rule of the judgement, seen red and green. */
+/** Tests of every audit rule, each with cases that trigger it and cases that do not. */
 @NullMarked
 package dev.concordat.coordinator.cli.audit.judgement;
 
