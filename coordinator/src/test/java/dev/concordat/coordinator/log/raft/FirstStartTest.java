@@ -15,7 +15,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A node whose whole directory is gone must not vote again under its name (S19). */
+/** Tests that a node that lost its whole directory cannot vote again under its name (S19). */
 @OneClusterAtATime
 class FirstStartTest {
 
@@ -23,7 +23,7 @@ class FirstStartTest {
     Path directory = Path.of("");
 
     @Test
-    void aNodeThatLostItsWholeDirectoryIsRefusedWithTheWayOut() throws IOException {
+    void nodeThatLostItsDirectoryIsRefusedWithTheFix() throws IOException {
         try (Cluster three = new Cluster(directory, 3)) {
             three.startAll();
             announce(three, "n2");
@@ -40,9 +40,9 @@ class FirstStartTest {
         }
     }
 
-    /** Also by a follower, whoever leads or whether anybody does. */
+    /** A follower detects the loss too, regardless of which node leads or whether there is a leader. */
     @Test
-    void aFollowerWithoutALeaderKnowsItToo() throws IOException {
+    void followerWithoutALeaderAlsoDetectsALostDirectory() throws IOException {
         try (Cluster three = new Cluster(directory, 3)) {
             three.startAll();
             announce(three, "n2");
@@ -55,7 +55,7 @@ class FirstStartTest {
     }
 
     @Test
-    void aNodeThatStartsLateForTheFirstTimeIsNotTakenForOne() {
+    void lateFirstStartIsNotMistakenForALostDirectory() {
         try (Cluster three = new Cluster(directory, 3)) {
             three.start("n1");
             three.start("n2");
@@ -69,7 +69,7 @@ class FirstStartTest {
         }
     }
 
-    /** As each node does once it serves; waits until every running node knows. */
+    /** Announces the node, as each node does once it serves, and waits until every running node has applied that. */
     private static void announce(Cluster cluster, String node) {
         ClusterNode self = new ClusterNode(node, ClosedPort.URL, FeatureLevels.supported(), "test");
         cluster.log(cluster.leader())
