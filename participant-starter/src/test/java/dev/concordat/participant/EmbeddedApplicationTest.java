@@ -49,6 +49,7 @@ class EmbeddedApplicationTest {
                     type("ConcordatAutoConfiguration"),
                     type("ParticipantAutoConfiguration"),
                     type("ParticipantWebAutoConfiguration"),
+                    type("HealthCheckAutoConfiguration"),
                     type("ParticipantHealthAutoConfiguration")))
             .withConfiguration(UserConfigurations.of(Transactional.class));
 

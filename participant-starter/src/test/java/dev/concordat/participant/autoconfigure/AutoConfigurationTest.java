@@ -8,7 +8,6 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.internal.web.BranchContextFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
-import dev.concordat.participant.propagation.PropagatingRestClientCustomizer;
 import dev.concordat.verification.support.ClosedPort;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -45,6 +44,8 @@ class AutoConfigurationTest {
             ConcordatAutoConfiguration.class,
             ParticipantAutoConfiguration.class,
             ParticipantWebAutoConfiguration.class,
+            HealthCheckAutoConfiguration.class,
+            ClientBuildersAutoConfiguration.class,
             ParticipantHealthAutoConfiguration.class,
             StrayDataSourceAutoConfiguration.class);
 

@@ -57,8 +57,10 @@ class ClientBeansTest {
     private final List<String> branches = new CopyOnWriteArrayList<>();
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withPropertyValues("spring.application.name=travel", "concordat.coordinator.urls=" + instance.resolve("/"))
-            .withConfiguration(
-                    AutoConfigurations.of(ConcordatAutoConfiguration.class, ConcordatClientsAutoConfiguration.class));
+            .withConfiguration(AutoConfigurations.of(
+                    ConcordatAutoConfiguration.class,
+                    ConcordatClientsAutoConfiguration.class,
+                    ClientBuildersAutoConfiguration.class));
 
     ClientBeansTest() throws IOException {
         server.createContext("/rooms", exchange -> {

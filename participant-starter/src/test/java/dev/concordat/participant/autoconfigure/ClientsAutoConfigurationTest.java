@@ -2,12 +2,12 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.http.NonRedirectingConnector;
+import dev.concordat.participant.internal.http.NonRedirectingRequestFactory;
 import dev.concordat.participant.internal.web.ReactiveRefusal;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
-import dev.concordat.participant.propagation.NonRedirectingConnector;
-import dev.concordat.participant.propagation.NonRedirectingRequestFactory;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.verification.support.ClosedPort;
 import feign.Capability;
@@ -36,6 +36,7 @@ class ClientsAutoConfigurationTest {
     private static final AutoConfigurations OURS = AutoConfigurations.of(
             ConcordatAutoConfiguration.class,
             ConcordatClientsAutoConfiguration.class,
+            ClientBuildersAutoConfiguration.class,
             SteadyClientsAutoConfiguration.class,
             ReactiveWebAutoConfiguration.class,
             HttpClientAutoConfiguration.class,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.concordat.participant.internal.health.ParticipantHealth;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -37,7 +38,8 @@ class ConcordatHealthIndicatorTest {
         DataSourceRegistry arrivals = mock();
         when(arrivals.admission()).thenReturn(admission);
         when(arrivals.members()).thenReturn(List.of(members));
-        return Objects.requireNonNull(new ConcordatHealthIndicator(arrivals, () -> null).health(true));
+        return Objects.requireNonNull(
+                new ConcordatHealthIndicator(new ParticipantHealth(arrivals, () -> null)).health(true));
     }
 
     @Test

@@ -9,6 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.http.Target;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;

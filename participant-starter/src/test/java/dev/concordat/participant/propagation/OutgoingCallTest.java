@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.http.Target;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.ParticipantName;
 import java.net.URI;

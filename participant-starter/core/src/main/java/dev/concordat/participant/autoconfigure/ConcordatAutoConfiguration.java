@@ -18,7 +18,6 @@ import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.internal.settings.TokenFile;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
-import dev.concordat.participant.propagation.PropagatingRestClientCustomizer;
 import dev.concordat.participant.propagation.PropagationHosts;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
@@ -28,14 +27,11 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.restclient.RestClientCustomizer;
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
 import org.springframework.core.env.Environment;
 import org.springframework.http.client.ClientHttpRequestInterceptor;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -175,18 +171,6 @@ class ConcordatAutoConfiguration {
         @ConditionalOnMissingBean
         BranchPropagationInterceptor branchPropagationInterceptor(OutgoingCalls calls) {
             return new BranchPropagationInterceptor(calls);
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(RestClientCustomizer.class)
-    static class BuilderConfiguration {
-
-        @Bean
-        @ConditionalOnMissingBean
-        @Order(Ordered.LOWEST_PRECEDENCE)
-        PropagatingRestClientCustomizer propagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
-            return new PropagatingRestClientCustomizer(interceptor);
         }
     }
 }

@@ -1,34 +1,21 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.propagation.RestClientBeanPostProcessor;
+import dev.concordat.participant.internal.propagation.WebClientBeanPostProcessor;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.FeignPropagation;
 import dev.concordat.participant.propagation.HttpComponentsPropagation;
-import dev.concordat.participant.propagation.NonRedirectingConnector;
 import dev.concordat.participant.propagation.OutgoingCalls;
-import dev.concordat.participant.propagation.PropagatingRestClientCustomizer;
-import dev.concordat.participant.propagation.RestClientBeanPostProcessor;
 import feign.Capability;
-import java.util.Collection;
-import java.util.function.Consumer;
 import org.apache.hc.client5.http.classic.ExecChainHandler;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.http.client.HttpClientSettings;
-import org.springframework.boot.http.client.HttpRedirects;
-import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
-import org.springframework.boot.restclient.RestTemplateBuilder;
-import org.springframework.boot.webclient.WebClientCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
-import org.springframework.core.Ordered;
-import org.springframework.core.annotation.Order;
-import org.springframework.http.client.reactive.ClientHttpConnector;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 import org.springframework.web.reactive.function.client.WebClient;
@@ -52,26 +39,6 @@ class ConcordatClientsAutoConfiguration {
     }
 
     @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass(RestTemplateBuilder.class)
-    static class RestTemplateBuilderConfiguration {
-
-        /** An application's own builder bean replaces Boot's, and has none of the customizer beans. */
-        @Bean
-        @ConditionalOnMissingBean(name = "concordatRestTemplateBuilderBeans")
-        static BeanPostProcessor concordatRestTemplateBuilderBeans(
-                ObjectProvider<PropagatingRestClientCustomizer> customizer) {
-            return new BeanPostProcessor() {
-                @Override
-                public Object postProcessAfterInitialization(Object bean, String name) {
-                    return bean.getClass() == RestTemplateBuilder.class
-                            ? ((RestTemplateBuilder) bean).additionalCustomizers(customizer.getObject())
-                            : bean;
-                }
-            };
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass({WebClient.class, Mono.class})
     static class WebClientConfiguration {
 
@@ -82,37 +49,9 @@ class ConcordatClientsAutoConfiguration {
         }
 
         @Bean
+        @ConditionalOnMissingBean
         static WebClientBeanPostProcessor concordatWebClientBeans(ObjectProvider<BranchPropagationFilter> filter) {
             return new WebClientBeanPostProcessor(filter::getObject);
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({WebClient.class, WebClientCustomizer.class})
-    static class WebClientBuilderConfiguration {
-
-        @Bean
-        @ConditionalOnMissingBean(name = "concordatWebClientCustomizer")
-        @Order(Ordered.LOWEST_PRECEDENCE)
-        WebClientCustomizer concordatWebClientCustomizer(BranchPropagationFilter filter) {
-            return filter::customize;
-        }
-    }
-
-    @Configuration(proxyBeanMethods = false)
-    @ConditionalOnClass({ClientHttpConnectorBuilder.class, ClientHttpConnector.class, Mono.class})
-    static class ConnectorConfiguration {
-
-        @Bean
-        static BeanPostProcessor concordatSteadyConnectors() {
-            return new BeanPostProcessor() {
-                @Override
-                public Object postProcessAfterInitialization(Object bean, String name) {
-                    return bean instanceof ClientHttpConnectorBuilder<?> builder && !(bean instanceof Steady)
-                            ? new Steady(builder)
-                            : bean;
-                }
-            };
         }
     }
 
@@ -135,34 +74,6 @@ class ConcordatClientsAutoConfiguration {
         @ConditionalOnMissingBean
         HttpComponentsPropagation concordatHttpComponentsPropagation(OutgoingCalls calls) {
             return new HttpComponentsPropagation(calls);
-        }
-    }
-
-    /** Builds each connector in two variants: with the application's settings, and with redirects disabled. */
-    private record Steady(ClientHttpConnectorBuilder<?> builder)
-            implements ClientHttpConnectorBuilder<ClientHttpConnector> {
-
-        @Override
-        public ClientHttpConnector build(@Nullable HttpClientSettings settings) {
-            ClientHttpConnector wanted = builder.build(settings);
-            HttpClientSettings given = settings == null ? HttpClientSettings.defaults() : settings;
-            if (given.redirects() == HttpRedirects.DONT_FOLLOW) {
-                return new NonRedirectingConnector(wanted, () -> wanted, false);
-            }
-            HttpClientSettings still = given.withRedirects(HttpRedirects.DONT_FOLLOW);
-            return new NonRedirectingConnector(wanted, () -> builder.build(still), true);
-        }
-
-        @Override
-        public ClientHttpConnectorBuilder<ClientHttpConnector> withCustomizer(
-                Consumer<ClientHttpConnector> customizer) {
-            return new Steady(builder.withCustomizer(customizer::accept));
-        }
-
-        @Override
-        public ClientHttpConnectorBuilder<ClientHttpConnector> withCustomizers(
-                Collection<Consumer<ClientHttpConnector>> customizers) {
-            return new Steady(builder.withCustomizer(connector -> customizers.forEach(each -> each.accept(connector))));
         }
     }
 }

@@ -1,7 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.hibernate.CachePostProcessor;
-import dev.concordat.participant.threads.BranchScopeAccessor;
+import dev.concordat.participant.internal.hibernate.CachePostProcessor;
+import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import io.micrometer.context.ContextRegistry;
 import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;

@@ -21,7 +21,8 @@ import org.springframework.util.ClassUtils;
  */
 final class NoDatabaseFilter implements AutoConfigurationImportFilter, EnvironmentAware, BeanClassLoaderAware {
 
-    private static final String DATA_SOURCE = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration";
+    static final String BOOT_4_DATA_SOURCE = "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration";
+    static final String BOOT_3_DATA_SOURCE = "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration";
 
     private Environment environment = new StandardEnvironment();
     private @Nullable ClassLoader classLoader;
@@ -40,7 +41,8 @@ final class NoDatabaseFilter implements AutoConfigurationImportFilter, Environme
     public boolean[] match(@Nullable String[] candidates, AutoConfigurationMetadata metadata) {
         boolean[] matches = new boolean[candidates.length];
         for (int i = 0; i < candidates.length; i++) {
-            matches[i] = !DATA_SOURCE.equals(candidates[i]) || hasDriver() || hasProperties();
+            boolean dataSource = BOOT_4_DATA_SOURCE.equals(candidates[i]) || BOOT_3_DATA_SOURCE.equals(candidates[i]);
+            matches[i] = !dataSource || hasDriver() || hasProperties();
         }
         return matches;
     }

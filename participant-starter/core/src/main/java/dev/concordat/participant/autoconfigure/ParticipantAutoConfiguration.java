@@ -28,14 +28,15 @@ import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Import;
 import org.springframework.core.env.Environment;
 
 /** Auto-configures the participant: all beans that concern the databases. */
-@AutoConfiguration(after = {ConcordatAutoConfiguration.class, DataSourceAutoConfiguration.class})
+@AutoConfiguration(
+        after = ConcordatAutoConfiguration.class,
+        afterName = {NoDatabaseFilter.BOOT_4_DATA_SOURCE, NoDatabaseFilter.BOOT_3_DATA_SOURCE})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSource.class)
 @EnableConfigurationProperties(CallbackProperties.class)

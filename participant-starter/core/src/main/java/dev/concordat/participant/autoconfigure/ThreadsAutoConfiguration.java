@@ -1,9 +1,9 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.threads.AsyncPostProcessor;
-import dev.concordat.participant.threads.BulkheadPostProcessor;
-import dev.concordat.participant.threads.CircuitBreakerPostProcessor;
-import dev.concordat.participant.threads.ExecutorPostProcessor;
+import dev.concordat.participant.internal.threads.AsyncPostProcessor;
+import dev.concordat.participant.internal.threads.BulkheadPostProcessor;
+import dev.concordat.participant.internal.threads.CircuitBreakerPostProcessor;
+import dev.concordat.participant.internal.threads.ExecutorPostProcessor;
 import io.github.resilience4j.common.bulkhead.configuration.CommonThreadPoolBulkheadConfigurationProperties;
 import io.github.resilience4j.core.ContextPropagator;
 import org.springframework.beans.factory.ObjectProvider;

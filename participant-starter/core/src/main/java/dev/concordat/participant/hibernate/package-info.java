@@ -1,7 +1,4 @@
-/**
- * Hibernate listeners that defer second-level cache updates until the outcome of a branch. Used only if Hibernate is
- * present.
- */
+/** Protects the second-level cache of a Hibernate session factory that is not a bean. */
 @NullMarked
 package dev.concordat.participant.hibernate;
 

@@ -2,6 +2,9 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.http.LoadBalancers;
+import dev.concordat.participant.internal.http.NonRedirectingConnector;
+import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.http.DeferredResponse;
+import dev.concordat.participant.internal.http.LoadBalancers;
+import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
 import java.net.URI;
@@ -53,7 +56,7 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     /** Below a load balancer, an instance that is in neither host list is classified by the name of its service. */
     private URI address(HttpRequest first, HttpRequest hop) {
         URI address = hop.getURI();
-        return first.getAttributes().get(RestClients.SERVICE_URL) instanceof URI service
+        return first.getAttributes().get(LoadBalancers.SERVICE_URL) instanceof URI service
                         && Objects.equals(
                                 address.getRawAuthority(), first.getURI().getRawAuthority())
                         && calls.isUnlisted(address)

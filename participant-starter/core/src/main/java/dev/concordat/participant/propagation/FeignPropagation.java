@@ -1,5 +1,7 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.http.Redirect;
+import dev.concordat.participant.internal.http.Target;
 import dev.concordat.protocol.TransactionHeader;
 import feign.Capability;
 import feign.Client;

@@ -1,5 +1,6 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.http.Target;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.propagation;
 
+import dev.concordat.participant.internal.http.Target;
 import java.net.URI;
 import java.util.List;
 

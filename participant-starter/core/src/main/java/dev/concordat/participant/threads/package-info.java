@@ -1,7 +1,4 @@
-/**
- * Propagates the transaction context where Spring and Micrometer run work on other threads. Contains no SQL, HTTP or
- * decision logic.
- */
+/** Propagates the transaction context to thread pools that the application configures itself. */
 @NullMarked
 package dev.concordat.participant.threads;
 

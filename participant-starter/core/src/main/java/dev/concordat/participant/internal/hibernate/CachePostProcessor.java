@@ -1,0 +1,83 @@
+package dev.concordat.participant.internal.hibernate;
+
+import dev.concordat.participant.hibernate.CacheIntegrator;
+import jakarta.persistence.EntityManagerFactory;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
+import org.hibernate.SessionFactory;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.PriorityOrdered;
+import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
+import org.springframework.orm.jpa.EntityManagerFactoryInfo;
+import org.springframework.orm.jpa.hibernate.LocalSessionFactoryBean;
+
+/** Applies {@link CacheIntegrator} once to each Hibernate session factory that is a bean. */
+public final class CachePostProcessor implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
+
+    private final Set<SessionFactoryImplementor> registered =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private final List<Runnable> deferred = new ArrayList<>();
+    private boolean started;
+
+    /** Early, so that it also sees a factory that another post-processor depends on. */
+    @Override
+    public int getOrder() {
+        return LOWEST_PRECEDENCE;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof AbstractEntityManagerFactoryBean factory) {
+            register(factory::getNativeEntityManagerFactory, factory.getBootstrapExecutor() != null);
+        } else if (bean instanceof LocalSessionFactoryBean factory) {
+            SessionFactory product = factory.getObject();
+            register(() -> product, product != null && Proxy.isProxyClass(product.getClass()));
+        } else if (bean instanceof EntityManagerFactoryInfo proxy) {
+            register(proxy::getNativeEntityManagerFactory, true);
+        } else if (bean instanceof SessionFactoryImplementor factory) {
+            register(() -> factory, Proxy.isProxyClass(factory.getClass()));
+        }
+        return bean;
+    }
+
+    /**
+     * Registers the listeners now, or after all singletons have been created.
+     *
+     * @param mayBlock whether the factory may still be bootstrapping in the background, which the startup must not wait
+     *     for
+     */
+    private void register(Supplier<@Nullable EntityManagerFactory> source, boolean mayBlock) {
+        Runnable registration = () -> {
+            if (source.get() instanceof SessionFactory hibernate) {
+                SessionFactoryImplementor factory = hibernate.unwrap(SessionFactoryImplementor.class);
+                if (factory != null && registered.add(factory)) {
+                    CacheListener.register(factory);
+                }
+            }
+        };
+        if (!mayBlock || !defer(registration)) {
+            registration.run();
+        }
+    }
+
+    private synchronized boolean defer(Runnable registration) {
+        return !started && deferred.add(registration);
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        synchronized (this) {
+            started = true;
+        }
+        deferred.forEach(Runnable::run);
+        deferred.clear();
+    }
+}

@@ -1,0 +1,75 @@
+package dev.concordat.participant.internal.http;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.springframework.http.HttpMethod;
+import org.springframework.http.client.ClientHttpRequest;
+import org.springframework.http.client.ClientHttpRequestFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Sends the calls of a global transaction through a client that does not follow redirects, because a redirect would
+ * lose the votes in the response. Other requests use the application's settings. Thread-safe.
+ */
+public final class NonRedirectingRequestFactory implements ClientHttpRequestFactory {
+
+    /**
+     * The factories that are known to honor the redirect setting. They are listed by name because their libraries are
+     * optional.
+     */
+    private static final Set<String> KNOWN = Set.of(
+            "org.springframework.http.client.HttpComponentsClientHttpRequestFactory",
+            "org.springframework.http.client.JdkClientHttpRequestFactory",
+            "org.springframework.http.client.JettyClientHttpRequestFactory",
+            "org.springframework.http.client.ReactorClientHttpRequestFactory");
+
+    private final ClientHttpRequestFactory following;
+    private final Supplier<ClientHttpRequestFactory> still;
+    private final boolean follows;
+
+    /**
+     * Creates a factory that delegates to one of two factories.
+     *
+     * @param following the factory with the application's settings
+     * @param still the same factory with redirects disabled; created on first use
+     * @param follows whether the application wants redirects to be followed
+     */
+    public NonRedirectingRequestFactory(
+            ClientHttpRequestFactory following, Supplier<ClientHttpRequestFactory> still, boolean follows) {
+        this.following = following;
+        this.still = SingletonSupplier.of(still);
+        this.follows = follows;
+    }
+
+    @Override
+    public ClientHttpRequest createRequest(URI uri, HttpMethod method) throws IOException {
+        return BranchScope.current().isEmpty()
+                ? following.createRequest(uri, method)
+                : new DeferredRequest(uri, method, this);
+    }
+
+    ClientHttpRequestFactory following() {
+        return following;
+    }
+
+    ClientHttpRequestFactory still() {
+        return still.get();
+    }
+
+    boolean follows() {
+        return follows;
+    }
+
+    public boolean isKnownToStay() {
+        Class<?> type = still().getClass();
+        // Boot's variant of SimpleClientHttpRequestFactory is a nested subclass.
+        return KNOWN.contains(type.getName())
+                || (type.getSuperclass() != null
+                        && type.getSuperclass()
+                                .getName()
+                                .equals("org.springframework.http.client.SimpleClientHttpRequestFactory"));
+    }
+}

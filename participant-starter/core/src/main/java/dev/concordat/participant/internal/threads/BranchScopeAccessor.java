@@ -1,0 +1,41 @@
+package dev.concordat.participant.internal.threads;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import io.micrometer.context.ThreadLocalAccessor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exposes the transaction context to Micrometer's context propagation, with which the auto-configuration registers it.
+ * Reactor (with {@code spring.reactor.context-propagation=auto}) and other libraries that capture contexts then
+ * propagate it.
+ */
+public final class BranchScopeAccessor implements ThreadLocalAccessor<BranchScope> {
+
+    /** The key of the transaction scope in captured contexts. */
+    public static final String KEY = BranchScope.CONTEXT_KEY;
+
+    @Override
+    public Object key() {
+        return KEY;
+    }
+
+    @Override
+    public @Nullable BranchScope getValue() {
+        return BranchScope.current().orElse(null);
+    }
+
+    @Override
+    public void setValue(BranchScope value) {
+        BranchScope.adopt(value);
+    }
+
+    @Override
+    public void setValue() {
+        BranchScope.adopt(null);
+    }
+
+    @Override
+    public void restore(BranchScope previous) {
+        BranchScope.adopt(previous);
+    }
+}

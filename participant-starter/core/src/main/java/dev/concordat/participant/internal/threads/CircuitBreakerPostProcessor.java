@@ -1,0 +1,82 @@
+package dev.concordat.participant.internal.threads;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.ContextSnapshot;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.AopConfigException;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreaker;
+import org.springframework.cloud.client.circuitbreaker.CircuitBreakerFactory;
+
+/**
+ * Propagates the transaction context through Spring Cloud circuit breakers, including OpenFeign's. Some of them, such
+ * as Resilience4j's, run calls on their own thread pool.
+ */
+public final class CircuitBreakerPostProcessor implements BeanPostProcessor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CircuitBreakerPostProcessor.class);
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (!(bean instanceof CircuitBreakerFactory<?, ?>)) {
+            return bean;
+        }
+        ProxyFactory factory = new ProxyFactory(bean);
+        factory.setProxyTargetClass(true);
+        factory.addAdvice((MethodInterceptor) call -> {
+            Object result = call.proceed();
+            return result instanceof CircuitBreaker breaker ? new Carrying(breaker) : result;
+        });
+        try {
+            return factory.getProxy(bean.getClass().getClassLoader());
+        } catch (AopConfigException e) {
+            LOG.warn(
+                    "A circuit breaker factory may run calls on threads without the transaction context."
+                            + " Wrap the work with GlobalTransactionContext.wrapSupplier(...), bean={}",
+                    name,
+                    e);
+            return bean;
+        }
+    }
+
+    private record Carrying(CircuitBreaker target) implements CircuitBreaker {
+
+        @Override
+        public <T> T run(Supplier<T> work) {
+            return carrying(work, target::run);
+        }
+
+        @Override
+        public <T> T run(Supplier<T> work, Function<@Nullable Throwable, T> fallback) {
+            return carrying(work, carried -> target.run(carried, fallback));
+        }
+
+        /** An open breaker or a full pool never starts the work, and the decision must not wait for it then. */
+        private static <T> T carrying(Supplier<T> work, Function<Supplier<T>, T> breaker) {
+            Optional<ContextSnapshot> captured = ContextSnapshot.capture();
+            if (captured.isEmpty()) {
+                return breaker.apply(work);
+            }
+            ContextSnapshot handOver = captured.get();
+            try {
+                return breaker.apply(() -> {
+                    BranchScope.Binding binding = handOver.beginTask();
+                    try {
+                        return work.get();
+                    } finally {
+                        binding.close();
+                    }
+                });
+            } finally {
+                handOver.drop();
+            }
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package dev.concordat.participant.internal.threads;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.PropagatingExecutor;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.core.task.TaskDecorator;
+import org.springframework.scheduling.concurrent.ConcurrentTaskExecutor;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
+import org.springframework.scheduling.concurrent.SimpleAsyncTaskScheduler;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
+
+/**
+ * Makes Spring executor beans, both Boot's and the application's, propagate the transaction context to each task.
+ * Scheduled tasks run later and stay outside the transaction. An executor's existing task decorator runs inside the one
+ * added here.
+ */
+public final class ExecutorPostProcessor implements BeanPostProcessor {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ExecutorPostProcessor.class);
+
+    private final Supplier<Set<String>> excluded;
+
+    /** Creates a post-processor under which the beans with these names run their tasks outside any transaction. */
+    public ExecutorPostProcessor(Supplier<Set<String>> excluded) {
+        this.excluded = excluded;
+    }
+
+    /** Applies the starter's decorator around the executor's existing one. */
+    private record Decoration(TaskDecorator ours, @Nullable TaskDecorator present) implements TaskDecorator {
+        @Override
+        public Runnable decorate(Runnable task) {
+            return ours.decorate(present == null ? task : present.decorate(task));
+        }
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof ThreadPoolTaskScheduler scheduler) {
+            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::later);
+        } else if (bean instanceof SimpleAsyncTaskScheduler scheduler) {
+            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::later);
+            return excluded.get().contains(name) ? bean : markingWhatIsScheduled(scheduler);
+        } else if (bean instanceof ConcurrentTaskScheduler scheduler) {
+            decorate(bean, name, scheduler::setTaskDecorator, PropagatingExecutor::later);
+        } else if (bean instanceof ThreadPoolTaskExecutor executor) {
+            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::task);
+        } else if (bean instanceof SimpleAsyncTaskExecutor executor) {
+            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::task);
+        } else if (bean instanceof ConcurrentTaskExecutor executor) {
+            decorate(bean, name, executor::setTaskDecorator, PropagatingExecutor::task);
+        }
+        return bean;
+    }
+
+    /**
+     * Wraps tasks when they are scheduled. This scheduler calls its decorator only when a task is due, on a thread
+     * without the scope.
+     */
+    private static Object markingWhatIsScheduled(SimpleAsyncTaskScheduler scheduler) {
+        ProxyFactory factory = new ProxyFactory(scheduler);
+        factory.setProxyTargetClass(true);
+        factory.addAdvice((MethodInterceptor) call -> {
+            @Nullable Object[] arguments = call.getArguments();
+            if (call.getMethod().getName().startsWith("schedule") && arguments[0] instanceof Runnable task) {
+                arguments[0] = PropagatingExecutor.later(task);
+            }
+            return call.proceed();
+        });
+        return factory.getProxy();
+    }
+
+    private void decorate(Object executor, String name, Consumer<TaskDecorator> setter, TaskDecorator ours) {
+        if (excluded.get().contains(name)) {
+            LOG.info(
+                    "An executor does not propagate global transactions because it is"
+                            + " listed in concordat.threads.excluded-executors, executor={}",
+                    name);
+        }
+        TaskDecorator present;
+        try {
+            present = (TaskDecorator) new DirectFieldAccessor(executor).getPropertyValue("taskDecorator");
+        } catch (BeansException e) {
+            LOG.warn(
+                    "An executor does not propagate global transactions because"
+                            + " its task decorator could not be read, executor={}",
+                    name,
+                    e);
+            return;
+        }
+        if (!(present instanceof Decoration)) {
+            setter.accept(
+                    new Decoration(excluded.get().contains(name) ? ExecutorPostProcessor::outside : ours, present));
+            LOG.debug("Decorated an executor, executor={}", name);
+        }
+    }
+
+    /**
+     * Runs a task outside any scope. Otherwise, writes would be rejected on a thread that an excluded executor starts
+     * inside a transaction.
+     */
+    private static Runnable outside(Runnable task) {
+        return () -> {
+            BranchScope.Binding none = BranchScope.bindNone();
+            try {
+                task.run();
+            } finally {
+                none.close();
+            }
+        };
+    }
+}

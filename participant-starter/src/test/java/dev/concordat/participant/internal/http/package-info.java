@@ -1,0 +1,5 @@
+/** Tests of redirect handling. */
+@NullMarked
+package dev.concordat.participant.internal.http;
+
+import org.jspecify.annotations.NullMarked;
