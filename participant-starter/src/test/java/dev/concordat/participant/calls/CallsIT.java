@@ -177,7 +177,7 @@ class CallsIT {
     }
 
     @Nested
-    class ARollbackThatNobodyHeardOf {
+    class UnreportedRollback {
 
         @ParameterizedTest
         @ValueSource(strings = {"/swallow/room", "/swallow-by-handler/room"})
