@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-verification-support</artifactId>
   <name>Concordat :: verification :: support</name>
-  <description>Runs PostgreSQL and Java services for tests and the demo, as processes that end with their parent</description>
+  <description>Runs database servers and Java services for tests and the demo, as processes that end with their parent</description>
 
   <properties>
     <!-- Same as the starter, whose tests use this module: Maven's own JVM, which may be Java 17, scans those tests to
@@ -31,6 +31,16 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.testcontainers</groupId>
