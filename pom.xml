@@ -654,23 +654,12 @@
         <it.excluded></it.excluded>
       </properties>
     </profile>
-    <!-- mvn -q -T 1 -Pbenchmark verify: builds without tests, then measures with verification/benchmark and verification/chaos. -->
+    <!-- mvn -q -Pbenchmark verify: builds without tests, then runs the benchmarks that -Dit.test names. -->
     <profile>
       <id>benchmark</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
-      </properties>
-    </profile>
-    <!-- mvn -q -T 1 -Pbenchmark,goals -pl verification/benchmark -am clean verify: the same, plus every measurement
-         that has a performance goal; takes about two hours. Without clean, results of an earlier run would stay in the
-         table. -->
-    <profile>
-      <id>goals</id>
-      <properties>
-        <maven.test.skip>false</maven.test.skip>
-        <skip.unit.tests>true</skip.unit.tests>
-        <skipITs>true</skipITs>
       </properties>
     </profile>
     <!-- mvn -q -Pchaos verify: builds without tests, then starts a chaos run of verification/chaos. Needs root. -->

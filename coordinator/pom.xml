@@ -350,7 +350,7 @@
         <protobuf.incremental>true</protobuf.incremental>
       </properties>
     </profile>
-    <!-- Packages the classes that JMH measures as a plain jar, because an executable jar cannot be used as a
+    <!-- Packages the classes for the benchmarks as a plain jar, because an executable jar cannot be used as a
          dependency. -->
     <profile>
       <id>benchmark</id>
@@ -368,44 +368,11 @@
                 <configuration>
                   <classifier>core</classifier>
                   <includes>
-                    <include>dev/concordat/coordinator/transaction/*</include>
-                    <include>dev/concordat/coordinator/log/*</include>
-                    <include>dev/concordat/coordinator/log/wire/*</include>
+                    <include>**/*.class</include>
                   </includes>
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>goals</id>
-      <properties>
-        <skipITs>false</skipITs>
-        <it.test>*Benchmark,UndeliveredMemoryTest,SummariesTest</it.test>
-        <it.forks>1</it.forks>
-        <!-- The measuring process holds a million transactions in memory. -->
-        <it.jvm>-Xms1536m -Xmx1536m -Xmn128m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</it.jvm>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <systemPropertyVariables>
-                <figures.rounds>3</figures.rounds>
-                <figures.slice>5</figures.slice>
-                <figures.warm>600</figures.warm>
-                <figures.seconds>30</figures.seconds>
-                <figures.callers>1500</figures.callers>
-                <figures.crowd>120</figures.crowd>
-                <figures.hour>320</figures.hour>
-                <figures.million>1000000</figures.million>
-                <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
-              </systemPropertyVariables>
-            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -24,6 +24,7 @@
       <activation><activeByDefault>true</activeByDefault></activation>
       <modules>
         <module>stack</module>
+        <module>e2e</module>
         <module>bookshop</module>
         <module>chaos</module>
       </modules>
@@ -34,6 +35,12 @@
         <module>stack</module>
         <module>benchmark</module>
         <module>chaos</module>
+      </modules>
+    </profile>
+    <profile>
+      <id>demo</id>
+      <modules>
+        <module>stack</module>
       </modules>
     </profile>
     <!-- Switches the default profile off. -->

@@ -9,22 +9,25 @@
   </parent>
   <artifactId>concordat-verification-benchmark</artifactId>
   <name>Concordat :: verification :: benchmark</name>
-  <description>Measures the cost of atomicity, compared with no atomicity and with in-process transaction managers</description>
+  <description>All benchmarks; built only with -Pbenchmark</description>
 
   <properties>
-    <!-- Defaults for a short run; docs/performance.md has the command behind the published figures. -->
     <jmh.version>1.37</jmh.version>
-    <!-- JMH arguments: the benchmarks to run, and their options. -->
-    <steps>Steps -f 1 -wi 3 -i 5 -w 2 -r 2 -prof gc</steps>
     <atomikos.version>6.0.0</atomikos.version>
-    <cost.callers>1,16</cost.callers>
-    <cost.rounds>3</cost.rounds>
-    <cost.seconds>3</cost.seconds>
-    <cost.warm>300</cost.warm>
-    <cost.subjects></cost.subjects>
+    <it.test>HeadlineBenchmark</it.test>
+    <it.jvm>-XX:+UseSerialGC -Xmx1536m -XX:ThreadPriorityPolicy=1 -XX:CompilerThreadPriority=-15</it.jvm>
+    <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
+    <!-- The profile that adds this module skips the tests of all others. -->
+    <maven.test.skip>false</maven.test.skip>
   </properties>
 
   <dependencies>
+    <!-- Network namespaces, for the isolation of a leader. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-chaos</artifactId>
+      <version>${project.version}</version>
+    </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-verification-stack</artifactId>
@@ -67,13 +70,31 @@
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
     </dependency>
 
-    <!-- For the JMH microbenchmarks of single steps. -->
+    <!-- The coordinator's classes, for the JMH microbenchmarks and for filling a log. -->
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-coordinator</artifactId>
       <version>${project.version}</version>
       <classifier>core</classifier>
       <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-grpc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.ratis</groupId>
+      <artifactId>ratis-metrics-default</artifactId>
+      <version>${ratis.version}</version>
+      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>
@@ -122,16 +143,14 @@
       <classifier>jakarta</classifier>
     </dependency>
 
-    <!-- Charts. -->
     <dependency>
-      <groupId>org.jfree</groupId>
-      <artifactId>jfreechart</artifactId>
-      <version>1.5.6</version>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.jfree</groupId>
-      <artifactId>org.jfree.svg</artifactId>
-      <version>5.0.6</version>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-test</artifactId>
+      <scope>test</scope>
     </dependency>
   </dependencies>
 
@@ -150,119 +169,17 @@
           </annotationProcessorPaths>
         </configuration>
       </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <!-- Each benchmark gets a new JVM, so that none affects the compiled code of the next. -->
+          <reuseForks>false</reuseForks>
+          <systemPropertyVariables>
+            <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>benchmark</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <id>steps</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <inheritIo>true</inheritIo>
-                  <commandlineArgs>-classpath %classpath org.openjdk.jmh.Main ${steps}</commandlineArgs>
-                </configuration>
-              </execution>
-              <execution>
-                <id>comeback</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <inheritIo>true</inheritIo>
-                  <arguments>
-                    <!-- Killed processes restart as in the demo. -->
-                    <argument>-Dquick.start=true</argument>
-                    <argument>-Dcost.repository=${maven.multiModuleProjectDirectory}</argument>
-                    <argument>-Dcost.target=${project.build.directory}/cost</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>dev.concordat.verification.benchmark.Comeback</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-              <execution>
-                <id>cost</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <inheritIo>true</inheritIo>
-                  <arguments>
-                    <argument>-XX:+UseSerialGC</argument>
-                    <argument>-Xmx1g</argument>
-                    <argument>-XX:ThreadPriorityPolicy=1</argument>
-                    <argument>-XX:CompilerThreadPriority=-15</argument>
-                    <argument>-Dcost.repository=${maven.multiModuleProjectDirectory}</argument>
-                    <argument>-Dcost.target=${project.build.directory}/cost</argument>
-                    <argument>-Dcost.callers=${cost.callers}</argument>
-                    <argument>-Dcost.rounds=${cost.rounds}</argument>
-                    <argument>-Dcost.seconds=${cost.seconds}</argument>
-                    <argument>-Dcost.warm=${cost.warm}</argument>
-                    <argument>-Dcost.subjects=${cost.subjects}</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>dev.concordat.verification.benchmark.Cost</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>goals</id>
-      <properties>
-        <cost.callers>1,16,64</cost.callers>
-        <cost.rounds>7</cost.rounds>
-        <steps>Steps -f 1 -wi 2 -i 3 -w 1 -r 1 -prof gc</steps>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <id>table</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <inheritIo>true</inheritIo>
-                  <arguments>
-                    <argument>-Dcost.repository=${maven.multiModuleProjectDirectory}</argument>
-                    <argument>-Dcost.target=${project.build.directory}/cost</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>dev.concordat.verification.benchmark.Goals</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -18,13 +18,6 @@
     <chaos.faults></chaos.faults>
     <chaos.scenario></chaos.scenario>
     <chaos.times></chaos.times>
-    <!-- Defaults for a short run; docs/performance.md has the command behind the published figures. -->
-    <benchmark.kills>10</benchmark.kills>
-    <benchmark.pauses>5</benchmark.pauses>
-    <benchmark.restarts>1</benchmark.restarts>
-    <benchmark.turns>1</benchmark.turns>
-    <!-- Needs root. -->
-    <benchmark.isolations>0</benchmark.isolations>
   </properties>
 
   <dependencies>
@@ -36,11 +29,6 @@
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-protocol</artifactId>
-    </dependency>
-    <!-- Only for its coordinator client, so that the benchmark waits in the same way as services. -->
-    <dependency>
-      <groupId>dev.concordat</groupId>
-      <artifactId>concordat-spring-boot-starter</artifactId>
     </dependency>
 
     <!-- These run as separate jars and are never on the class path; declared only so that Maven builds them first. -->
@@ -138,45 +126,6 @@
                     <argument>-classpath</argument>
                     <classpath/>
                     <argument>dev.concordat.verification.chaos.campaign.Chaos</argument>
-                  </arguments>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <id>benchmark</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
-            <executions>
-              <execution>
-                <id>failover</id>
-                <phase>verify</phase>
-                <goals>
-                  <goal>exec</goal>
-                </goals>
-                <configuration>
-                  <executable>java</executable>
-                  <inheritIo>true</inheritIo>
-                  <arguments>
-                    <argument>-XX:+UseSerialGC</argument>
-                    <argument>-Xmx512m</argument>
-                    <argument>-Dbenchmark.repository=${maven.multiModuleProjectDirectory}</argument>
-                    <argument>-Dbenchmark.target=${project.build.directory}/benchmark</argument>
-                    <argument>-Dbenchmark.kills=${benchmark.kills}</argument>
-                    <argument>-Dbenchmark.pauses=${benchmark.pauses}</argument>
-                    <argument>-Dbenchmark.restarts=${benchmark.restarts}</argument>
-                    <argument>-Dbenchmark.turns=${benchmark.turns}</argument>
-                    <argument>-Dbenchmark.isolations=${benchmark.isolations}</argument>
-                    <argument>-classpath</argument>
-                    <classpath/>
-                    <argument>dev.concordat.verification.chaos.failover.Failover</argument>
                   </arguments>
                 </configuration>
               </execution>

@@ -40,6 +40,7 @@ management:
       probes:
         enabled: true
 concordat:
+  timeout: ${transfer.timeout:10s}
   coordinator:
     urls: http://127.0.0.1:8700,http://127.0.0.1:8701,http://127.0.0.1:8702
   participant:

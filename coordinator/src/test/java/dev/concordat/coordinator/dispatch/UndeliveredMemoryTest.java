@@ -15,9 +15,7 @@ import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
-import dev.concordat.verification.support.Figures;
 import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
@@ -38,7 +36,6 @@ class UndeliveredMemoryTest {
     @Test
     void undeliveredTransactionUsesAtMostOneKibibyte() throws JMException {
         long each = LiveHeap.of(UndeliveredMemoryTest::leading, 1_024L * COUNT) / COUNT;
-        new Figures(Path.of("target", "figures.properties")).note("undelivered.bytes", (double) each);
         assertThat(each).isBetween(200L, 1_024L);
     }
 

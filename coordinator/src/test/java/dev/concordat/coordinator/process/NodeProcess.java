@@ -117,14 +117,6 @@ final class NodeProcess implements AutoCloseable {
                 .sum();
     }
 
-    ProcessHandle handle() {
-        return process.toHandle();
-    }
-
-    int port() {
-        return port;
-    }
-
     private HttpRequest.Builder request(String path) {
         return HttpRequest.newBuilder(URI.create(url + path)).timeout(Duration.ofSeconds(30));
     }

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of three processes, each of which can run this build or another. */
@@ -26,36 +25,17 @@ final class ThreeNodes implements AutoCloseable {
             Path.of("target", "concordat-coordinator.jar").toAbsolutePath();
     private static final String LAUNCHER = "org.springframework.boot.loader.launch.PropertiesLauncher";
     private static final Duration STOPPING = Duration.ofSeconds(30);
-    private static final Duration FOLLOWERS_FORGOTTEN = Duration.ofSeconds(5);
     private static final int NODES = 3;
 
-    private final Path jar;
     private final Path directory;
-    private final List<String> options;
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<Integer> ports = new ArrayList<>();
     private final List<@Nullable Process> running = new ArrayList<>();
     private final String members;
 
-    /**
-     * Creates a cluster of this build.
-     *
-     * @param options JVM options, in addition to those for running many JVMs on a small machine
-     */
-    ThreeNodes(Path directory, String... options) throws IOException {
-        this(JAR, directory, options);
-    }
-
-    /**
-     * Creates a cluster of the given build.
-     *
-     * @param jar the build's executable jar
-     */
-    ThreeNodes(Path jar, Path directory, String... options) throws IOException {
-        this.jar = jar;
+    ThreeNodes(Path directory) throws IOException {
         this.directory = directory;
-        this.options = List.of(options);
         List<String> addresses = new ArrayList<>();
         for (int node = 0; node < NODES; node++) {
             ports.add(Ports.free());
@@ -69,16 +49,6 @@ final class ThreeNodes implements AutoCloseable {
         return ports.stream().map(port -> "http://127.0.0.1:" + port).toList();
     }
 
-    List<Integer> ports() {
-        return List.copyOf(ports);
-    }
-
-    List<ProcessHandle> processes() {
-        return running.stream()
-                .flatMap(process -> Stream.ofNullable(process).map(Process::toHandle))
-                .toList();
-    }
-
     /** Returns the node that reports itself as the leader. */
     int leader() throws IOException, InterruptedException {
         for (int node = 0; node < NODES; node++) {
@@ -87,16 +57,6 @@ final class ThreeNodes implements AutoCloseable {
             }
         }
         throw new IllegalStateException("nobody leads");
-    }
-
-    /**
-     * Returns the leader's port once the leader has forgotten that followers forwarded requests. Until then it works in
-     * a different mode (ADR 41).
-     */
-    List<Integer> leaderAlone() throws IOException, InterruptedException {
-        // The leader does not expose when that happens.
-        Thread.sleep(FOLLOWERS_FORGOTTEN);
-        return List.of(ports.get(leader()));
     }
 
     /**
@@ -113,11 +73,10 @@ final class ThreeNodes implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
                 List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
-        command.addAll(options);
         command.addAll(
                 build == null
-                        ? UnpackedJar.of(jar).words()
-                        : List.of("-Dloader.path=" + build, "-cp", jar.toString(), LAUNCHER));
+                        ? UnpackedJar.of(JAR).words()
+                        : List.of("-Dloader.path=" + build, "-cp", JAR.toString(), LAUNCHER));
         command.addAll(List.of(
                 "--server.port=" + ports.get(node),
                 "--concordat.node-id=n" + (node + 1),

@@ -3,9 +3,9 @@ package dev.concordat.coordinator.rest;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.coordinator.process.KeptConnection;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
 import dev.concordat.coordinator.web.overload.ThrottleSchedule;
+import dev.concordat.verification.support.KeptConnection;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;

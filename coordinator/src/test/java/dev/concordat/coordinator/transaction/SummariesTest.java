@@ -8,8 +8,6 @@ import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
-import dev.concordat.verification.support.Figures;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,7 +74,6 @@ class SummariesTest {
                 100L * (60_000 - RetentionRules.MOST_WHOLE - RetentionRules.MAX_SUMMARIZED_AT_ONCE));
 
         long each = all / summarized.get();
-        new Figures(Path.of("target", "figures.properties")).note("finished.bytes", (double) each);
         assertThat(each).isBetween(20L, 100L);
     }
 

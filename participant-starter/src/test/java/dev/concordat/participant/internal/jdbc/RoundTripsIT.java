@@ -10,10 +10,8 @@ import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.Vote;
 import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.Figures;
 import dev.concordat.verification.support.PostgresServer;
 import java.net.URI;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
@@ -95,7 +93,6 @@ class RoundTripsIT {
     void aWritingBranchTakesTwoRoundTripsInPhaseOneAndOneInPhaseTwo() throws Exception {
         wire.reset();
         write("counted");
-        new Figures(Path.of("target", "figures.properties")).note("branch.round.trips", wire.roundTrips());
 
         assertThat(wire.roundTrips())
                 .as("round trips of phase one: %s", wire.texts())

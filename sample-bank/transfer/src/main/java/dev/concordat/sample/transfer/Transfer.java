@@ -10,4 +10,13 @@ import org.springframework.data.annotation.Id;
  * @param credited the target account
  * @param amountCents the amount transferred
  */
-record Transfer(@Id String transactionId, String debited, String credited, long amountCents) {}
+record Transfer(@Id String transactionId, String debited, String credited, long amountCents) {
+
+    static Transfer of(String transaction, TransferOrder order) {
+        return new Transfer(
+                transaction,
+                order.from().toString(),
+                order.to().toString(),
+                order.amount().cents());
+    }
+}

@@ -1,5 +1,7 @@
 package dev.concordat.sample.transfer;
 
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.sample.Problem;
 import dev.concordat.sample.ProblemException;
 import org.jspecify.annotations.Nullable;
@@ -56,12 +58,15 @@ class TransferController {
     }
 
     private Answer answer(TransferRequest request, Claim.@Nullable Owned claim) {
-        TransferOrder order;
         try {
-            order = TransferOrder.of(request, banks.names());
+            return transfers.transfer(TransferOrder.of(request, banks.names()), claim);
         } catch (ProblemException e) {
             return answers.refused(e.problem());
+        } catch (GlobalTransactionAbortedException e) {
+            return answers.refused(
+                    Problems.aborted(e.reason()).in(e.transaction().value()));
+        } catch (UnknownOutcomeException e) {
+            return answers.refused(Problems.outcomeUnknown().in(e.transaction().value()));
         }
-        return transfers.execute(order, claim);
     }
 }

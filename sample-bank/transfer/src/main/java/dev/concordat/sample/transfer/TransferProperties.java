@@ -12,8 +12,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * Settings of the transfer service.
  *
  * @param banks base URL of each bank by its name
- * @param timeout longest duration of a transfer until its decision
- * @param lease how long an idempotency key stays with an attempt that says nothing more; longer than the timeout
+ * @param timeout longest duration of a transfer or an audit until its decision; also sets {@code concordat.timeout}
+ * @param lease how long an idempotency key stays with an attempt that stores no response; longer than the timeout
  */
 @ConfigurationProperties("transfer")
 record TransferProperties(

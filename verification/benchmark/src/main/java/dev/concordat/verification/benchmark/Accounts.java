@@ -1,10 +1,13 @@
 package dev.concordat.verification.benchmark;
 
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.verification.support.Database;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /** The account table and the work of one branch, which is the same for every subject: updating one row. */
@@ -40,6 +43,13 @@ final class Accounts {
                 throw new IllegalStateException("there is no account " + account);
             }
         }
+    }
+
+    /** Waits until all balances sum to zero, which holds once all decisions are delivered, or throws an exception. */
+    static void awaitBalance(Database first, Database second) {
+        await("all balances sum to zero")
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> sum(first) + sum(second), total -> total == 0);
     }
 
     /** Returns the sum of all balances. */

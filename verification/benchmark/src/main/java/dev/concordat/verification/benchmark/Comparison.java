@@ -1,6 +1,5 @@
 package dev.concordat.verification.benchmark;
 
-import dev.concordat.verification.support.Figures;
 import dev.concordat.verification.support.Profile;
 import dev.concordat.verification.support.WarmUp;
 import java.io.IOException;
@@ -10,60 +9,73 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Measures several subjects in alternating slices, over several rounds. */
+/** Measures several subjects in alternating slices, over several rounds, and reports one table per number of callers. */
 final class Comparison {
 
-    private final Figures figures;
+    private final Settings settings;
     private final Meter meter;
-    private final Duration slice;
-    private final int rounds;
+    private final Report report;
 
-    Comparison(Meter meter, Duration slice, int rounds, Figures figures) {
-        this.figures = figures;
+    Comparison(Settings settings, Meter meter, Report report) {
+        this.settings = settings;
         this.meter = meter;
-        this.slice = slice;
-        this.rounds = rounds;
+        this.report = report;
     }
 
     /**
-     * Warms up all subjects. The first one is the baseline and goes last, so that its throughput is stable just before
-     * the comparison.
+     * Measures the subjects, of which the first is the baseline. The run starts with the most callers, because a single
+     * caller makes too few calls for all its code to be compiled in time.
      */
-    void warmUp(Map<String, Subject> subjects, int callers, Duration longest) throws InterruptedException {
-        WarmUp warmUp = new WarmUp(longest, figures);
+    List<Table> run(String title, Map<String, Subject> subjects) throws InterruptedException {
+        List<Table> tables = new ArrayList<>();
+        for (int callers : settings.callers().reversed()) {
+            List<String> cold = warmUp(subjects, callers);
+            Table table = new Table(title, callers, slices(subjects, callers));
+            report.add(table.markdown() + (cold.isEmpty() ? "" : "Warm-up did not converge: " + cold + "\n"));
+            tables.add(table);
+        }
+        return tables;
+    }
+
+    /** Warms up the baseline last, so that it is stable just before the comparison. Returns the subjects that are still cold. */
+    private List<String> warmUp(Map<String, Subject> subjects, int callers) throws InterruptedException {
+        WarmUp warmUp = new WarmUp(settings.longestWarmUp(callers));
+        List<String> cold = new ArrayList<>();
         for (Map.Entry<String, Subject> subject :
                 List.copyOf(subjects.entrySet()).reversed()) {
-            warmUp.run(
-                    subject.getKey() + ", " + callers + " at once",
+            if (!warmUp.run(
+                    subject.getKey() + ", " + callers + " concurrent",
                     Meter.jvms(subject.getValue()).values(),
-                    () -> Slice.of(subject.getValue(), callers, slice, meter).perSecond());
+                    () -> Slice.of(subject.getValue(), callers, settings.slice(), meter)
+                            .perSecond())) {
+                cold.add(subject.getKey());
+            }
         }
+        return cold;
     }
 
     /** Returns the measured slices of each subject, after one discarded slice. */
-    Map<String, List<Slice>> run(Map<String, Subject> subjects, int callers) throws InterruptedException {
+    private Map<String, List<Slice>> slices(Map<String, Subject> subjects, int callers) throws InterruptedException {
         for (Subject subject : subjects.values()) {
-            Slice.of(subject, callers, slice, meter);
+            Slice.of(subject, callers, settings.slice(), meter);
         }
         Map<String, List<Slice>> slices = new LinkedHashMap<>();
-        for (int round = 0; round < rounds; round++) {
+        for (int round = 0; round < settings.rounds(); round++) {
             for (Map.Entry<String, Subject> subject : subjects.entrySet()) {
                 slices.computeIfAbsent(subject.getKey(), name -> new ArrayList<>())
-                        .add(Slice.of(subject.getValue(), callers, slice, meter));
+                        .add(Slice.of(subject.getValue(), callers, settings.slice(), meter));
             }
         }
         return slices;
     }
 
-    /**
-     * Returns a CPU profile of the subject's JVMs as a Markdown table. It runs as long as all the subject's slices
-     * together.
-     */
-    String profile(String title, Subject subject, int callers) throws IOException, InterruptedException {
-        Duration length = slice.multipliedBy(rounds);
-        return Profile.of(
-                title,
+    /** Reports a CPU profile of the subject's JVMs under the most callers. */
+    void profile(String title, Subject subject) throws IOException, InterruptedException {
+        Duration length = settings.slice().multipliedBy(settings.rounds());
+        int callers = settings.callers().getLast();
+        report.add(Profile.of(
+                title + ", " + callers + " concurrent",
                 Meter.jvms(subject),
-                () -> Slice.of(subject, callers, length, meter).perSecond() * length.toSeconds());
+                () -> Slice.of(subject, callers, length, meter).perSecond() * length.toSeconds()));
     }
 }

@@ -1,5 +1,8 @@
 package dev.concordat.verification.benchmark;
 
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.stack.Cluster;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessLeash;
@@ -10,20 +13,29 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** A cluster of packaged coordinators with default settings, one process per node. */
-final class Coordinators implements AutoCloseable {
+public final class Coordinators implements AutoCloseable {
 
     /** The name prefix of the cluster's processes. */
     static final String NAME = "coordinator";
 
+    /** The packaged coordinator. */
+    public static final Path JAR = Settings.REPOSITORY.resolve("coordinator/target/concordat-coordinator.jar");
+
+    /** A node remembers millions of finished transactions by the end of a run. */
+    private static final List<String> OPTIONS =
+            Stream.concat(Services.OPTIONS.stream(), Stream.of("-Xmx1g")).toList();
+
     private final ProcessLeash leash;
     private final List<JavaProcess> nodes;
 
-    Coordinators(int count, Path repository, Path logs) {
-        Path jar = repository.resolve("coordinator/target/concordat-coordinator.jar");
+    /** Starts the nodes and waits until all are ready. */
+    public Coordinators(int count) {
         try {
             Path data = Files.createTempDirectory("concordat-benchmark-");
             this.leash = ProcessLeash.around(data);
@@ -40,8 +52,8 @@ final class Coordinators implements AutoCloseable {
                                 new JavaProcess.Command(
                                         name,
                                         List.of(),
-                                        jar,
-                                        Services.OPTIONS,
+                                        JAR,
+                                        OPTIONS,
                                         List.of(
                                                 "--server.port=" + port,
                                                 "--concordat.node-id=" + name,
@@ -49,7 +61,7 @@ final class Coordinators implements AutoCloseable {
                                                 "--concordat.raft.members=" + members,
                                                 "--concordat.data-dir=" + data.resolve(name)),
                                         URI.create("http://127.0.0.1:" + port)),
-                                logs.resolve(count + "-" + name + ".log"),
+                                Settings.TARGET.resolve(count + "-" + name + ".log"),
                                 leash);
                     })
                     .toList();
@@ -60,6 +72,19 @@ final class Coordinators implements AutoCloseable {
         }
     }
 
+    /** Returns the HTTP port of each node. */
+    public List<Integer> ports() {
+        return addresses().stream().map(URI::getPort).toList();
+    }
+
+    /** Returns the leader's HTTP port. */
+    public int leaderPort() {
+        return await().until(new Cluster(nodes)::leader, Optional::isPresent)
+                .orElseThrow()
+                .url()
+                .getPort();
+    }
+
     List<URI> addresses() {
         return nodes.stream().map(JavaProcess::url).toList();
     }
@@ -68,7 +93,8 @@ final class Coordinators implements AutoCloseable {
         return addresses().stream().map(URI::toString).collect(Collectors.joining(","));
     }
 
-    Map<String, ProcessHandle> processes() {
+    /** Returns the processes by display name. */
+    public Map<String, ProcessHandle> processes() {
         return Services.handles(NAME, nodes);
     }
 

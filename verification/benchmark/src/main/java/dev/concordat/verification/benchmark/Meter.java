@@ -9,24 +9,33 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /** Reads the CPU time and WAL flushes that a subject has used so far. */
 final class Meter {
 
     static final String CALLER = "caller";
-    static final String DATABASE = "PostgreSQL";
+    static final String DATABASE = "database";
 
-    private final LocalPostgres postgres;
+    private final Supplier<Duration> databaseCpu;
+    private final LongSupplier flushes;
 
-    Meter(LocalPostgres postgres) {
-        this.postgres = postgres;
+    /** Takes the database server's total CPU time and its total number of log flushes. */
+    Meter(Supplier<Duration> databaseCpu, LongSupplier flushes) {
+        this.databaseCpu = databaseCpu;
+        this.flushes = flushes;
+    }
+
+    static Meter of(LocalPostgres postgres) {
+        return new Meter(() -> timeOf(postgres), () -> flushesOf(postgres));
     }
 
     /**
      * The usage since the processes started.
      *
      * @param cpu the CPU time, by process name
-     * @param flushes the number of PostgreSQL WAL flushes
+     * @param flushes the number of flushes of the database's log
      */
     record Reading(Map<String, Duration> cpu, long flushes) {
 
@@ -46,9 +55,9 @@ final class Meter {
 
     Reading read(Subject subject) {
         Map<String, Duration> cpu = new TreeMap<>();
-        cpu.put(DATABASE, timeOf(postgres));
+        cpu.put(DATABASE, databaseCpu.get());
         jvms(subject).forEach((who, process) -> cpu.put(who, time(List.of(process))));
-        return new Reading(cpu, flushes());
+        return new Reading(cpu, flushes.getAsLong());
     }
 
     /** Returns the CPU time of all the server's processes. */
@@ -58,13 +67,13 @@ final class Meter {
         return time(server).plus(Usage.ofEndedChildren(server.getFirst()));
     }
 
-    private static Duration time(List<ProcessHandle> processes) {
+    static Duration time(List<ProcessHandle> processes) {
         return processes.stream()
                 .flatMap(process -> process.info().totalCpuDuration().stream())
                 .reduce(Duration.ZERO, Duration::plus);
     }
 
-    private long flushes() {
+    private static long flushesOf(LocalPostgres postgres) {
         try (Connection connection = postgres.admin().connect();
                 Statement statement = connection.createStatement();
                 var row = statement.executeQuery("select wal_sync from pg_stat_wal")) {

@@ -43,14 +43,13 @@ final class Services implements AutoCloseable {
      *
      * @param delivery the value of {@code concordat.participant.delivery}
      */
-    Services(Database first, Database second, String coordinators, Path logs, String delivery) {
+    Services(Database first, Database second, String coordinators, String delivery) {
         this.delivery = delivery;
         try {
             Path directory = Files.createTempDirectory("concordat-banks-");
             this.leash = ProcessLeash.around(directory);
             Path jar = jar(directory.resolve("bank.jar"));
-            this.banks = List.of(
-                    bank("first", first, coordinators, jar, logs), bank("second", second, coordinators, jar, logs));
+            this.banks = List.of(bank("first", first, coordinators, jar), bank("second", second, coordinators, jar));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -58,7 +57,7 @@ final class Services implements AutoCloseable {
         banks.forEach(JavaProcess::awaitReady);
     }
 
-    private JavaProcess bank(String name, Database database, String coordinators, Path jar, Path logs) {
+    private JavaProcess bank(String name, Database database, String coordinators, Path jar) {
         int port = Ports.free();
         List<String> arguments = List.of(
                 "--server.port=" + port,
@@ -72,7 +71,7 @@ final class Services implements AutoCloseable {
         return new JavaProcess(
                 new JavaProcess.Command(
                         name, List.of(), jar, OPTIONS, arguments, URI.create("http://127.0.0.1:" + port)),
-                logs.resolve(name + "-" + delivery + ".log"),
+                Settings.TARGET.resolve(name + "-" + delivery + ".log"),
                 leash);
     }
 

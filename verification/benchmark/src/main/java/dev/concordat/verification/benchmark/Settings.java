@@ -6,35 +6,38 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The benchmark settings, read from the properties of the module's POM.
+ * The settings that all benchmarks share, from the system properties {@code benchmark.*}.
  *
- * @param repository the root of the built source tree
- * @param target the directory for results and logs
  * @param callers the numbers of concurrent callers, ascending; each gets one table
  * @param rounds the number of rounds, in each of which every subject runs one slice
  * @param slice the duration of a slice
  * @param warmUp the warm-up limit per subject with the most callers
- * @param subjects the subjects to measure, or empty for all; the first subject of their comparison is always measured
- *     too
+ * @param subjects the subjects to measure, or empty for all; the first subject of a comparison is always measured
  */
-record Settings(
-        Path repository,
-        Path target,
-        List<Integer> callers,
-        int rounds,
-        Duration slice,
-        Duration warmUp,
-        List<String> subjects) {
+public record Settings(List<Integer> callers, int rounds, Duration slice, Duration warmUp, List<String> subjects) {
 
-    static Settings ofSystem() {
+    /** The root of the built source tree. */
+    public static final Path REPOSITORY = Path.of(System.getProperty("concordat.repository", "../.."));
+
+    /** The directory for results and logs. */
+    public static final Path TARGET = Path.of("target", "benchmark");
+
+    /** Returns the settings of a thorough run. */
+    public static Settings ofSystem() {
+        return ofSystem("1,16,64", 7, 3, 300);
+    }
+
+    /** Returns the settings, with the given defaults for properties that are not set. */
+    public static Settings ofSystem(String callers, int rounds, int sliceSeconds, int warmUpSeconds) {
         return new Settings(
-                Path.of(System.getProperty("cost.repository", "../..")),
-                Path.of(System.getProperty("cost.target", "target/cost")),
-                words("cost.callers", "1,16").map(Integer::valueOf).sorted().toList(),
-                Integer.getInteger("cost.rounds", 3),
-                Duration.ofSeconds(Integer.getInteger("cost.seconds", 3)),
-                Duration.ofSeconds(Integer.getInteger("cost.warm", 300)),
-                words("cost.subjects", "").toList());
+                words("benchmark.callers", callers)
+                        .map(Integer::valueOf)
+                        .sorted()
+                        .toList(),
+                Integer.getInteger("benchmark.rounds", rounds),
+                Duration.ofSeconds(Integer.getInteger("benchmark.seconds", sliceSeconds)),
+                Duration.ofSeconds(Integer.getInteger("benchmark.warm", warmUpSeconds)),
+                words("benchmark.subjects", "").toList());
     }
 
     private static Stream<String> words(String property, String usual) {
@@ -43,12 +46,9 @@ record Settings(
                 .filter(word -> !word.isEmpty());
     }
 
-    /**
-     * Returns the warm-up limit. Later tables get a fifth of it, to bound the run time. Subjects that are not warm by
-     * then are reported.
-     */
+    /** Returns the warm-up limit. Tables with fewer callers run later and get a tenth of it, to bound the run time. */
     Duration longestWarmUp(int atOnce) {
-        return atOnce == callers.getLast() ? warmUp : warmUp.dividedBy(5);
+        return atOnce == callers.getLast() ? warmUp : warmUp.dividedBy(10);
     }
 
     boolean wants(String subject) {

@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
  * @param slow the p99 latency in milliseconds
  * @param cpu the CPU time per transfer in milliseconds, by process name
  * @param compiling the JIT compilers' share of the JVMs' CPU time
- * @param flushes PostgreSQL WAL flushes per transfer
+ * @param flushes flushes of the database's log per transfer
  * @param failed the number of transfers that threw an exception
  */
 record Slice(

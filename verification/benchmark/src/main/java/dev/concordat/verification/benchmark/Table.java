@@ -1,6 +1,5 @@
 package dev.concordat.verification.benchmark;
 
-import dev.concordat.verification.support.Figures;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -41,8 +40,8 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
     String markdown() {
         StringBuilder text = new StringBuilder("### " + title + ", " + callers + (callers == 1 ? " caller" : " callers")
                 + "\n\n"
-                + "| | transfers/s | share | p50 ms | p99 ms | CPU ms for one: all | of these | compilers, of the JVMs'"
-                + " | flushes of PostgreSQL | failed |\n"
+                + "| | transfers/s | share | p50 ms | p99 ms | CPU ms per transfer | by process | JIT share of the JVMs"
+                + " | database flushes | failed |\n"
                 + "|---|---|---|---|---|---|---|---|---|---|\n");
         slices.forEach((subject, own) -> text.append(String.format(
                 Locale.ROOT,
@@ -58,24 +57,6 @@ record Table(String title, int callers, Map<String, List<Slice>> slices) {
                 median(own, Slice::flushes),
                 own.stream().mapToLong(Slice::failed).sum())));
         return text.append('\n').toString();
-    }
-
-    /** Records the results that {@link Goals} needs. */
-    void note(Figures figures) {
-        slices.forEach((subject, own) -> {
-            String name = title + "." + subject + "." + callers + ".";
-            figures.note(name.replace(' ', '-') + "rate", perSecond(subject));
-            figures.note(name.replace(' ', '-') + "share", share(subject));
-            figures.note(name.replace(' ', '-') + "p50", median(own, Slice::median));
-            figures.note(name.replace(' ', '-') + "cpu", median(own, Table::ofServices));
-        });
-    }
-
-    /** Returns the CPU time of all processes except the caller and the database. */
-    private static double ofServices(Slice slice) {
-        return cpu(slice)
-                - slice.cpu().getOrDefault(Meter.CALLER, 0.0)
-                - slice.cpu().getOrDefault(Meter.DATABASE, 0.0);
     }
 
     private static double cpu(Slice slice) {

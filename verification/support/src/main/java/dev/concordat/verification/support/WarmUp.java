@@ -12,12 +12,6 @@ import java.util.List;
  */
 public final class WarmUp {
 
-    /**
-     * The name prefix of the result that records an incomplete warm-up. Its value is the compilers' final share of CPU
-     * time.
-     */
-    public static final String NOT_WARM = "not.warm.";
-
     /** The share of CPU time below which the compilers count as quiet. */
     private static final double QUIET = 0.05;
 
@@ -30,17 +24,14 @@ public final class WarmUp {
     private static final PrintStream OUT = System.out;
 
     private final Duration longest;
-    private final Figures figures;
 
     /**
      * Creates a warm-up with a time limit.
      *
      * @param longest the time after which the warm-up ends even if it is incomplete
-     * @param figures the results file that records an incomplete warm-up
      */
-    public WarmUp(Duration longest, Figures figures) {
+    public WarmUp(Duration longest) {
         this.longest = longest;
-        this.figures = figures;
     }
 
     /** A few seconds of load. */
@@ -54,9 +45,10 @@ public final class WarmUp {
      * Runs slices until the compilers have been quiet for three and the last two agree within 10%, then prints the
      * result.
      *
-     * @param what a label of letters, digits, commas and spaces
+     * @param what the label to print
+     * @return whether the warm-up converged within its limit
      */
-    public void run(String what, Collection<ProcessHandle> jvms, Slice slice) throws InterruptedException {
+    public boolean run(String what, Collection<ProcessHandle> jvms, Slice slice) throws InterruptedException {
         long begin = System.nanoTime();
         double rateBefore = 0;
         int quiet = 0;
@@ -69,7 +61,7 @@ public final class WarmUp {
             Duration taken = Duration.ofNanos(System.nanoTime() - begin);
             if (isWarm || taken.compareTo(longest) > 0) {
                 end(what, isWarm, taken, compiling);
-                return;
+                return isWarm;
             }
             rateBefore = rate;
         }
@@ -79,9 +71,6 @@ public final class WarmUp {
         OUT.printf(
                 "%s: %s after %d s, compilers take %.0f %%%n",
                 what, isWarm ? "warm" : "NOT WARM", taken.toSeconds(), 100 * compiling);
-        if (!isWarm) {
-            figures.note(NOT_WARM + what.replace(' ', '-'), compiling);
-        }
     }
 
     /** Returns the usage of each JVM, in iteration order. */

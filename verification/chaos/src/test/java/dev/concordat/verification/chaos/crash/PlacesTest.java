@@ -24,7 +24,7 @@ class PlacesTest {
     private static final List<Path> SOURCES = List.of(
             Path.of("../../coordinator/src/main/java"),
             Path.of("../../participant-starter/core/src/main/java"),
-            Path.of("../transfer/src/main/java"));
+            Path.of("../../sample-bank/transfer/src/main/java"));
 
     @ParameterizedTest
     @EnumSource
