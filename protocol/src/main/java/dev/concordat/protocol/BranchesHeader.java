@@ -1,5 +1,6 @@
 package dev.concordat.protocol;
 
+import dev.concordat.protocol.internal.ClusterIds;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,13 +31,16 @@ public record BranchesHeader(List<Entry> branches) {
      * @param instance the instance that holds the local transaction open and can prepare it; absent if it is not held
      *     open
      * @param cause optional human-readable reason for a refusal. Older versions ignore it
+     * @param cluster the coordinator cluster whose decision the branch follows; absent for its participant's default cluster.
+     *     Older versions neither send nor forward it
      */
     public record Entry(
             BranchId branch,
             ParticipantName participant,
             @Nullable Vote vote,
             @Nullable String instance,
-            @Nullable String cause) {
+            @Nullable String cause,
+            @Nullable String cluster) {
 
         /** Longest cause that is sent, in characters. */
         public static final int MAX_CAUSE = 500;
@@ -48,6 +52,24 @@ public record BranchesHeader(List<Entry> branches) {
                 throw new IllegalArgumentException("branch " + branch + " has either a vote or an instance");
             }
             cause = cause == null ? null : printable(cause);
+            if (cluster != null) {
+                ClusterIds.check(cluster);
+            }
+        }
+
+        /** Creates an entry that names no cluster. */
+        public Entry(
+                BranchId branch,
+                ParticipantName participant,
+                @Nullable Vote vote,
+                @Nullable String instance,
+                @Nullable String cause) {
+            this(branch, participant, vote, instance, cause, null);
+        }
+
+        /** Returns this entry for a branch of the given cluster. */
+        public Entry withCluster(@Nullable String owner) {
+            return new Entry(branch, participant, vote, instance, cause, owner);
         }
 
         /** Creates an entry for a branch that has voted. */
@@ -118,12 +140,13 @@ public record BranchesHeader(List<Entry> branches) {
                 + StructuredField.quote(entry.participant().value())
                 + (entry.vote() == null ? "" : ";vote=" + entry.vote().wireName())
                 + (entry.instance() == null ? "" : ";instance=" + StructuredField.quote(entry.instance()))
-                + (entry.cause() == null ? "" : ";cause=" + StructuredField.quote(entry.cause()));
+                + (entry.cause() == null ? "" : ";cause=" + StructuredField.quote(entry.cause()))
+                + ClusterParameter.format(entry.cluster());
     }
 
     /**
      * Reads a field value; unknown parameters are ignored. A participant is accepted as a string or as a token, a vote
-     * as a token or as a string. An item without parameters has the participant and the vote of the item before it.
+     * as a token or as a string. An item without parameters has the participant, vote and cluster of the item before it.
      *
      * @throws IllegalArgumentException if it is not a well-formed list or a parameter is missing
      */
@@ -140,7 +163,8 @@ public record BranchesHeader(List<Entry> branches) {
             entries.add(
                     parameters.isEmpty() && previous != null && previous.vote() != null
                             ? new Entry(new BranchId(branch), previous.participant(), previous.vote())
-                            : entry(new BranchId(branch), parameters));
+                                    .withCluster(previous.cluster())
+                            : entry(new BranchId(branch), parameters).withCluster(ClusterParameter.parse(parameters)));
         } while (field.nextMember());
         return new BranchesHeader(entries);
     }

@@ -1,5 +1,6 @@
 package dev.concordat.protocol;
 
+import dev.concordat.protocol.internal.ClusterIds;
 import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param passedOnBy the callee instance that forwarded the call to the instance that holds the local transaction;
  *     absent if the call comes directly from its caller
  * @param acceptsCompactBranches whether the caller can parse {@link BranchesHeader#formatCompact()}
+ * @param cluster the coordinator cluster that decides the transaction; absent for the callee's default cluster. Older versions
+ *     ignore it, so the caller must check {@link BranchesHeader.Entry#cluster()}
  */
 public record TransactionHeader(
         TransactionId transaction,
@@ -24,7 +27,8 @@ public record TransactionHeader(
         boolean redirectsReported,
         PrepareMode prepare,
         @Nullable String passedOnBy,
-        boolean acceptsCompactBranches) {
+        boolean acceptsCompactBranches,
+        @Nullable String cluster) {
 
     /** Field name. */
     public static final String NAME = "Concordat-Transaction";
@@ -38,6 +42,24 @@ public record TransactionHeader(
     private static final String PASSED_ON = "passed-on";
     private static final String BRANCHES = "branches";
     private static final String COMPACT = "compact";
+
+    public TransactionHeader {
+        if (cluster != null) {
+            ClusterIds.check(cluster);
+        }
+    }
+
+    /** Creates a header that names no cluster. */
+    public TransactionHeader(
+            TransactionId transaction,
+            Duration timeLeft,
+            BranchId branch,
+            boolean redirectsReported,
+            PrepareMode prepare,
+            @Nullable String passedOnBy,
+            boolean acceptsCompactBranches) {
+        this(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, null);
+    }
 
     /** Creates the header of a caller that parses only the full form of the branch list. */
     public TransactionHeader(
@@ -57,24 +79,32 @@ public record TransactionHeader(
 
     /** Returns this header for a caller that sees redirects. */
     public TransactionHeader withRedirectsReported() {
-        return new TransactionHeader(transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches);
+        return new TransactionHeader(
+                transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches, cluster);
     }
 
     /** Returns this header for a caller that can parse the compact branch list. */
     public TransactionHeader withCompactBranches() {
-        return new TransactionHeader(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, true);
+        return new TransactionHeader(
+                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, true, cluster);
+    }
+
+    /** Returns this header for a transaction of the given cluster. */
+    public TransactionHeader withCluster(@Nullable String owner) {
+        return new TransactionHeader(
+                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, owner);
     }
 
     /** Returns this header with the given prepare mode. */
     public TransactionHeader withPrepare(PrepareMode wanted) {
         return new TransactionHeader(
-                transaction, timeLeft, branch, redirectsReported, wanted, passedOnBy, acceptsCompactBranches);
+                transaction, timeLeft, branch, redirectsReported, wanted, passedOnBy, acceptsCompactBranches, cluster);
     }
 
     /** Returns this header as forwarded by the given instance, with the remaining timeout. */
     public TransactionHeader passedOn(String instance, Duration left) {
         return new TransactionHeader(
-                transaction, left, branch, redirectsReported, prepare, instance, acceptsCompactBranches);
+                transaction, left, branch, redirectsReported, prepare, instance, acceptsCompactBranches, cluster);
     }
 
     /** The field value. */
@@ -85,7 +115,8 @@ public record TransactionHeader(
                 + (redirectsReported ? ";" + REDIRECTS + "=" + REPORTED : "")
                 + (prepare == PrepareMode.ON_RETURN ? "" : ";" + PREPARE + "=" + prepare.wireName())
                 + (passedOnBy == null ? "" : ";" + PASSED_ON + "=" + StructuredField.quote(passedOnBy))
-                + (acceptsCompactBranches ? ";" + BRANCHES + "=" + COMPACT : "");
+                + (acceptsCompactBranches ? ";" + BRANCHES + "=" + COMPACT : "")
+                + ClusterParameter.format(cluster);
     }
 
     /**
@@ -114,7 +145,8 @@ public record TransactionHeader(
                         ? PrepareMode.ON_REQUEST
                         : PrepareMode.ON_RETURN,
                 parameters.get(PASSED_ON) instanceof CharSequence instance ? instance.toString() : null,
-                isText(parameters.get(BRANCHES), COMPACT));
+                isText(parameters.get(BRANCHES), COMPACT),
+                ClusterParameter.parse(parameters));
     }
 
     /** Whether a parameter has the expected value, as a token or as a string. */

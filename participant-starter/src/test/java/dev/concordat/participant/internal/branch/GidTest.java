@@ -35,11 +35,25 @@ class GidTest {
     }
 
     @Test
+    void nameHoldsTheClusterOfTheBranchWhicheverClusterIsTheDefault() {
+        String name = "concordat:b:01M3250V000000000000000000:1:bank-a:5";
+        Gid gid = Gid.parse(OWNER, name).orElseThrow();
+
+        assertThat(gid.key().cluster()).isEqualTo("b");
+        assertThat(gid.format()).isEqualTo(name);
+        assertThat(BranchKey.parse(gid.key().toString())).isEqualTo(gid.key());
+        assertThat(Gid.parse(new Gid.Owner("b", OWNER.participant()), name)
+                        .orElseThrow()
+                        .key()
+                        .cluster())
+                .isNull();
+    }
+
+    @Test
     void foreignNameIsNotParsed() {
         for (String foreign : new String[] {
             "",
             "x",
-            "concordat:other:01M3250V000000000000000000:1:bank-a:5",
             "concordat:concordat:01M3250V000000000000000000:1:bank-b:5",
             "concordat:concordat:short:1:bank-a:5",
             "concordat:concordat:01M3250V000000000000000000:1:bank-a:x",

@@ -4,9 +4,9 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.ClusterIds;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * The name of a prepared transaction, unique within the database server. It consists of a fixed prefix, the cluster,
@@ -23,7 +23,9 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
     private static final int PARTS = 6;
     private static final int MAX_DIGITS = 11;
     private static final String SCHEME = "concordat";
-    private static final Pattern CLUSTER = Pattern.compile("[A-Za-z0-9_-]{1,63}");
+
+    /** The prefix shared by the gids of all clusters. */
+    public static final String PREFIX = SCHEME + ":";
 
     /** The characters of {@link #MAX_LENGTH} left for cluster id and participant when all other parts are longest. */
     private static final int MAX_OWNER_LENGTH = 116;
@@ -34,27 +36,44 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         }
     }
 
-    /** The cluster and participant that own a prepared transaction. A service never touches those of another owner. */
+    /**
+     * The participant that owns a prepared transaction. A service never touches those of another participant.
+     *
+     * @param cluster the default cluster, which decides the branches whose key names none
+     */
     public record Owner(String cluster, ParticipantName participant) {
         public Owner {
-            if (!CLUSTER.matcher(cluster).matches()) {
-                throw new IllegalArgumentException("a cluster id is 1 to 63 letters, digits, hyphens and underscores");
-            }
+            ClusterIds.check(cluster);
             if (cluster.length() + participant.value().length() > MAX_OWNER_LENGTH) {
                 throw new IllegalArgumentException("with this cluster id, concordat.participant.name can have at most "
                         + (MAX_OWNER_LENGTH - cluster.length()) + " characters");
             }
         }
+
+        /** Returns the id of the cluster that decides the branch. Durable records hold this id, because the default can change. */
+        public String clusterOf(BranchKey key) {
+            return key.cluster() == null ? cluster : key.cluster();
+        }
+
+        /** Returns the key of a branch of the cluster with this id; the inverse of {@link #clusterOf}. */
+        public BranchKey key(String clusterId, TransactionId transaction, BranchId branch) {
+            return new BranchKey(transaction, branch, cluster.equals(clusterId) ? null : clusterId);
+        }
     }
 
-    /** Returns the prefix shared by all gids of this cluster. */
+    /** Returns the prefix shared by all gids of the default cluster. */
     public static String prefix(Owner owner) {
         return SCHEME + ":" + owner.cluster() + ":";
     }
 
+    /** Returns the prefix shared by the gids of all branches of this branch's transaction. */
+    public static String transactionPrefix(Owner owner, BranchKey key) {
+        return PREFIX + owner.clusterOf(key) + ":" + key.transaction() + ":";
+    }
+
     /** Returns the prefix of this branch's gid, which omits the timeout. */
     public static String prefix(Owner owner, BranchKey key) {
-        return prefix(owner) + key.transaction() + ":" + key.branch() + ":" + owner.participant() + ":";
+        return transactionPrefix(owner, key) + key.branch() + ":" + owner.participant() + ":";
     }
 
     /** Returns the gid as text. It has only letters, digits and {@code -_.:}, so it is safe in an SQL literal. */
@@ -62,14 +81,14 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         return prefix(owner, key) + timeout.toMillis();
     }
 
-    /** Extracts the branch from a gid of any owner; empty if the text is not a branch's gid. */
+    /** Extracts transaction and branch, without the cluster, from a gid of any owner; empty if the text is not a branch's gid. */
     public static Optional<BranchKey> branchOf(String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != PARTS || !parts[0].equals(SCHEME)) {
             return Optional.empty();
         }
         try {
-            return Optional.of(new BranchKey(new TransactionId(parts[2]), new BranchId(parts[3])));
+            return Optional.of(new BranchKey(new TransactionId(parts[2]), new BranchId(parts[3]), null));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();
         }
@@ -81,17 +100,16 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         return parts.length == PARTS && parts[0].equals(SCHEME) ? parts[4] : "";
     }
 
-    /** Parses a gid; empty if it is malformed or does not belong to {@code owner}. */
+    /** Parses a gid of any cluster; empty if it is malformed or belongs to another participant. */
     public static Optional<Gid> parse(Owner owner, String text) {
         String[] parts = text.split(":", -1);
         if (parts.length != PARTS
                 || !parts[0].equals(SCHEME)
-                || !parts[1].equals(owner.cluster())
                 || !parts[4].equals(owner.participant().value())) {
             return Optional.empty();
         }
         try {
-            BranchKey key = new BranchKey(new TransactionId(parts[2]), new BranchId(parts[3]));
+            BranchKey key = owner.key(parts[1], new TransactionId(parts[2]), new BranchId(parts[3]));
             return Optional.of(new Gid(owner, key, Duration.ofMillis(Long.parseLong(parts[5]))));
         } catch (IllegalArgumentException malformed) {
             return Optional.empty();

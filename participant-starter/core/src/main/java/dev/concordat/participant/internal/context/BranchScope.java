@@ -2,8 +2,10 @@ package dev.concordat.participant.internal.context;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.StrayThreadException;
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -41,6 +43,7 @@ public final class BranchScope {
     private final long deadline;
     private final PrepareMode prepare;
     private final boolean readOnly;
+    private final OwningCluster cluster;
     private final Deque<HeldEnlistment> stays = new ArrayDeque<>();
     private final AtomicReference<@Nullable String> hint = new AtomicReference<>();
     private final OpenTasks tasks = new OpenTasks();
@@ -59,7 +62,18 @@ public final class BranchScope {
             Duration timeLeft,
             LongSupplier nanos,
             PrepareMode prepare) {
-        this(transaction, book, timeLeft, nanos, prepare, false);
+        this(transaction, book, timeLeft, nanos, prepare, OwningCluster.STANDARD);
+    }
+
+    /** Creates the scope of a transaction that the given cluster decides. */
+    public BranchScope(
+            TransactionId transaction,
+            BranchRegistry book,
+            Duration timeLeft,
+            LongSupplier nanos,
+            PrepareMode prepare,
+            OwningCluster cluster) {
+        this(transaction, book, timeLeft, nanos, prepare, cluster, false);
     }
 
     private BranchScope(
@@ -68,8 +82,10 @@ public final class BranchScope {
             Duration timeLeft,
             LongSupplier nanos,
             PrepareMode prepare,
+            OwningCluster cluster,
             boolean readOnly) {
         this.readOnly = readOnly;
+        this.cluster = cluster;
         this.transaction = transaction;
         this.book = book;
         this.nanos = nanos;
@@ -85,7 +101,7 @@ public final class BranchScope {
     public static BranchScope readOnly(Duration timeLeft, LongSupplier nanos) {
         // Neither name is ever sent or stored.
         BranchRegistry book = BranchRegistry.ofCall(new BranchId("0"), new ParticipantName("unlisted"));
-        return new BranchScope(UNDISCLOSED, book, timeLeft, nanos, PrepareMode.ON_RETURN, true);
+        return new BranchScope(UNDISCLOSED, book, timeLeft, nanos, PrepareMode.ON_RETURN, OwningCluster.STANDARD, true);
     }
 
     /** Returns the scope that is bound to the current thread, if any. */
@@ -162,6 +178,16 @@ public final class BranchScope {
     /** Returns the transaction id. */
     public TransactionId transaction() {
         return transaction;
+    }
+
+    /** Returns the cluster that decides the transaction. */
+    public OwningCluster cluster() {
+        return cluster;
+    }
+
+    /** Returns the key of one of this transaction's branches. */
+    public BranchKey key(BranchId branch) {
+        return cluster.key(transaction, branch);
     }
 
     /** Returns the registry of this scope's branches. */

@@ -145,6 +145,6 @@ final class BranchesAnswer {
     }
 
     private BranchKey key(BranchId branch) {
-        return new BranchKey(scope.transaction(), branch);
+        return scope.key(branch);
     }
 }
