@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.discovery.NodeSources;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalPostProcessor;
@@ -30,6 +31,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
@@ -41,6 +43,7 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
+@Import(DiscoveryConfiguration.class)
 class ConcordatAutoConfiguration {
 
     @Bean
@@ -63,28 +66,27 @@ class ConcordatAutoConfiguration {
     @ConditionalOnMissingBean
     CoordinatorClient concordatCoordinatorClient(
             ConcordatProperties properties,
+            CoordinatorServiceProperties service,
+            NodeSources sources,
             ObjectProvider<SslBundles> bundles,
             ObjectProvider<ObservationRegistry> observations) {
         ConcordatProperties.Coordinator coordinator = properties.coordinator();
-        if (coordinator.urls().isEmpty()) {
+        if (coordinator.urls().isEmpty() && !service.isSet()) {
             throw new InvalidSettingException(
                     "No coordinator is configured, so global transactions cannot be committed.",
                     "Set concordat.coordinator.urls to the URLs of the coordinators, such"
                             + " as http://127.0.0.1:8700, or set concordat.enabled=false, which"
                             + " turns global transactions off and gives up atomicity.");
         }
-        coordinator.urls().stream()
-                .filter(url ->
-                        !("http".equals(url.getScheme()) || "https".equals(url.getScheme())) || url.getHost() == null)
-                .findFirst()
-                .ifPresent(url -> {
-                    throw new InvalidSettingException(
-                            "concordat.coordinator.urls contains '" + url + "', which is not an http or https URL.",
-                            "Write it as http://host:port.");
-                });
         String bundle = coordinator.sslBundle();
         CoordinatorSettings settings = new CoordinatorSettings(
-                coordinator.urls(),
+                sources.of(
+                        "concordat.coordinator",
+                        properties.clusterId(),
+                        coordinator.urls(),
+                        service.service(),
+                        service.allowedHosts(),
+                        bundle),
                 TokenFile.shown(coordinator.token(), coordinator.tokenFile()),
                 coordinator.connectTimeout(),
                 coordinator.requestTimeout(),
@@ -111,6 +113,7 @@ class ConcordatAutoConfiguration {
     @ConditionalOnMissingBean
     GlobalTransactionTemplate globalTransactionTemplate(
             ObjectProvider<CoordinatorClient> coordinators,
+            CoordinatorServiceProperties service,
             ConcordatProperties properties,
             Identity identity,
             ObjectProvider<EnlistmentStatus> takingPart,
@@ -120,7 +123,7 @@ class ConcordatAutoConfiguration {
         if (identity.missing() != null) {
             return new UnsettledTransactionTemplate(identity.missing());
         }
-        if (properties.coordinator().urls().isEmpty() && isIdle(takingPart)) {
+        if (properties.coordinator().urls().isEmpty() && !service.isSet() && isIdle(takingPart)) {
             return new UnsettledTransactionTemplate("No coordinator is configured. Set concordat.coordinator.urls.");
         }
         return new CoordinatedTransactionTemplate(

@@ -26,15 +26,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ClusterCheckTest {
 
     private static final String DOWN = "down";
+    private static final List<Endpoint> NODES =
+            List.of(Endpoint.of(URI.create("http://first")), Endpoint.of(URI.create("http://second")));
 
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicInteger reads = new AtomicInteger();
     private final AtomicReference<IntFunction<String>> views = new AtomicReference<>(node -> DOWN);
     private final ClusterCheck check = new ClusterCheck(
-            List.of(URI.create("http://first"), URI.create("http://second")),
+            () -> NODES,
+            "concordat.coordinator.urls",
             (node, timeout) -> {
                 reads.incrementAndGet();
-                return CompletableFuture.completedFuture(response(views.get().apply(node)));
+                return CompletableFuture.completedFuture(response(views.get().apply(NODES.indexOf(node))));
             },
             nanos::get,
             Duration.ZERO);

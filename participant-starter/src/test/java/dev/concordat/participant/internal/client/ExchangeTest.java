@@ -154,7 +154,7 @@ class ExchangeTest {
                 .toList();
         Duration requestTimeout = Duration.ofMillis(200);
         CoordinatorSettings settings = new CoordinatorSettings(urls, null, requestTimeout, requestTimeout, hedgeAfter);
-        return new Exchange(nodes, settings, hedges, 0, Budget.of(budget)).run();
+        return new Exchange(nodes, settings.timeouts(urls.size()), hedges, 0, Budget.of(budget)).run();
     }
 
     private static CompletableFuture<RequestResult> done(RequestResult reply) {

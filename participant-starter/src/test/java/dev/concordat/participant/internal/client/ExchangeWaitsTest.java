@@ -40,7 +40,7 @@ class ExchangeWaitsTest {
         Duration minute = Duration.ofMinutes(1);
         return new Exchange(
                         nodes,
-                        new CoordinatorSettings(List.of(url), null, minute, minute, minute),
+                        new CoordinatorSettings(List.of(url), null, minute, minute, minute).timeouts(1),
                         new HedgeBudget(),
                         0,
                         Budget.of(budget))

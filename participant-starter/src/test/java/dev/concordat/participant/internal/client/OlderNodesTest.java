@@ -82,15 +82,16 @@ class OlderNodesTest {
     @Test
     void upgradedNodeGetsTheParticipantNameAgain() {
         AtomicLong now = new AtomicLong(Long.MAX_VALUE - 7);
-        OlderNodes older = new OlderNodes(2, now::get);
+        OlderNodes older = new OlderNodes(now::get);
+        Endpoint node = Endpoint.of(URI.create("http://older"));
         var refused = CompletableFuture.<RequestResult>completedFuture(new RequestResult.Answered(400, INVALID));
         var answered = CompletableFuture.<RequestResult>completedFuture(new RequestResult.Answered(200, OUTCOME));
 
-        assertThat(older.ask(1, refused, () -> answered).join()).isEqualTo(answered.join());
-        assertThat(older.contains(0)).isFalse();
+        assertThat(older.ask(node, refused, () -> answered).join()).isEqualTo(answered.join());
+        assertThat(older.contains(Endpoint.of(URI.create("http://other")))).isFalse();
         now.addAndGet(OlderNodes.MEMORY.toNanos() - 1);
-        assertThat(older.contains(1)).isTrue();
+        assertThat(older.contains(node)).isTrue();
         now.incrementAndGet();
-        assertThat(older.contains(1)).isFalse();
+        assertThat(older.contains(node)).isFalse();
     }
 }

@@ -4,9 +4,13 @@ import dev.concordat.protocol.LeaderHeader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URL;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -24,10 +28,10 @@ final class BlockingConnections {
 
     private final CoordinatorSettings settings;
     private final Set<HttpURLConnection> open = ConcurrentHashMap.newKeySet();
-    private volatile @Nullable Tls tls;
+    private final Map<String, Tls> tls = new ConcurrentHashMap<>();
 
     /** Caches the socket factory, because connections are reused only with the same factory. */
-    private record Tls(SSLContext context, SSLSocketFactory sockets) {}
+    private record Tls(@Nullable SSLContext context, SSLSocketFactory sockets) {}
 
     /**
      * A coordinator's response.
@@ -41,11 +45,15 @@ final class BlockingConnections {
     }
 
     /** Sends the body to the URL of the request, with its headers. An interrupt does not end the call; {@link #abort} does. */
-    Response post(HttpRequest request, byte[] body, Duration timeout) throws IOException {
-        HttpURLConnection connection = (HttpURLConnection) request.uri().toURL().openConnection();
+    Response post(Endpoint node, HttpRequest request, byte[] body, Duration timeout) throws IOException {
+        URL url = request.uri().toURL();
+        HttpURLConnection connection = (HttpURLConnection)
+                (node.via() == null
+                        ? url.openConnection()
+                        : url.openConnection(new Proxy(Proxy.Type.HTTP, node.via())));
         Supplier<SSLContext> contexts = settings.tls();
-        if (contexts != null && connection instanceof HttpsURLConnection secure) {
-            secure.setSSLSocketFactory(sockets(contexts.get()));
+        if ((contexts != null || node.serverName() != null) && connection instanceof HttpsURLConnection secure) {
+            secure.setSSLSocketFactory(sockets(contexts == null ? null : contexts.get(), node.serverName()));
         }
         connection.setConnectTimeout((int) settings.connectTimeout().toMillis());
         connection.setReadTimeout((int) timeout.toMillis());
@@ -67,11 +75,14 @@ final class BlockingConnections {
         }
     }
 
-    private SSLSocketFactory sockets(SSLContext context) {
-        Tls known = tls;
-        if (known == null || !known.context().equals(context)) {
-            known = new Tls(context, context.getSocketFactory());
-            tls = known;
+    private SSLSocketFactory sockets(@Nullable SSLContext context, @Nullable String serverName) {
+        String key = Objects.requireNonNullElse(serverName, "");
+        Tls known = tls.get(key);
+        if (known == null || !Objects.equals(known.context(), context)) {
+            SSLSocketFactory sockets =
+                    context == null ? HttpsURLConnection.getDefaultSSLSocketFactory() : context.getSocketFactory();
+            known = new Tls(context, serverName == null ? sockets : new NamedSockets(sockets, serverName));
+            tls.put(key, known);
         }
         return known.sockets();
     }

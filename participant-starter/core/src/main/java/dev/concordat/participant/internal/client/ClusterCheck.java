@@ -3,19 +3,20 @@ package dev.concordat.participant.internal.client;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +36,9 @@ final class ClusterCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterCheck.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final List<URI> urls;
-    private final BiFunction<Integer, Duration, CompletableFuture<RequestResult>> reader;
+    private final Supplier<List<Endpoint>> nodes;
+    private final String origin;
+    private final BiFunction<Endpoint, Duration, CompletableFuture<RequestResult>> reader;
     private final LongSupplier nanos;
     private final Duration confirmation;
     private final ClientThreads threads = new ClientThreads();
@@ -44,26 +46,46 @@ final class ClusterCheck {
     /** Whether a check may start: not before the first one, and not while another runs. It guards {@link #conflicts}. */
     private final AtomicBoolean idle = new AtomicBoolean();
 
-    /** A conflict stays until both nodes agree. A node that is merely down still holds its own decisions. */
+    /** A conflict stays until both nodes agree or one leaves the list. A node that is merely down still holds its own decisions. */
     private final Map<Pair, String> conflicts = new LinkedHashMap<>();
 
     private volatile long lastCheck;
     private volatile @Nullable String refusal;
 
-    private record Pair(int first, int second) {}
+    /** The nodes that {@link #admit} has reported, so that each is logged once. */
+    private volatile Set<Endpoint> excluded = Set.of();
+
+    private record Pair(Endpoint first, Endpoint second) {
+        /** Returns the pair in the order of the list. */
+        static Pair of(Endpoint one, Endpoint other, List<Endpoint> listed) {
+            return listed.indexOf(one) < listed.indexOf(other) ? new Pair(one, other) : new Pair(other, one);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Pair pair && Set.of(first, second).equals(Set.of(pair.first, pair.second));
+        }
+
+        @Override
+        public int hashCode() {
+            return first.hashCode() + second.hashCode();
+        }
+    }
 
     /**
      * Creates a check that has not run yet.
      *
-     * @param reader requests {@code GET /v1/cluster} from the node with the given index, within a timeout
+     * @param reader requests {@code GET /v1/cluster} from a node, within a timeout
      * @param confirmation how long a conflict must last before it counts
      */
     ClusterCheck(
-            List<URI> urls,
-            BiFunction<Integer, Duration, CompletableFuture<RequestResult>> reader,
+            Supplier<List<Endpoint>> nodes,
+            String origin,
+            BiFunction<Endpoint, Duration, CompletableFuture<RequestResult>> reader,
             LongSupplier nanos,
             Duration confirmation) {
-        this.urls = urls;
+        this.nodes = nodes;
+        this.origin = origin;
         this.reader = reader;
         this.nanos = nanos;
         this.confirmation = confirmation;
@@ -71,10 +93,39 @@ final class ClusterCheck {
 
     /** Runs the first check on this thread and enables later ones. Call it once. */
     Optional<String> start() {
-        if (urls.stream().distinct().count() > 1) {
-            check();
-        }
+        check();
         return Optional.ofNullable(refusal);
+    }
+
+    /**
+     * Returns the found nodes that may be used. While a node in use describes its cluster, a new one must describe the
+     * same, so a stray registry entry neither decides transactions nor stops them. Blocks.
+     */
+    List<Endpoint> admit(List<Endpoint> used, List<Endpoint> found) {
+        List<Endpoint> added =
+                found.stream().filter(node -> !used.contains(node)).toList();
+        Collection<NodeView> known = added.isEmpty() ? List.of() : read(used).values();
+        if (known.isEmpty()) {
+            return found;
+        }
+        Map<Endpoint, NodeView> views = read(added);
+        Set<Endpoint> foreign = new HashSet<>();
+        views.forEach((node, view) -> known.stream()
+                .flatMap(ours -> ours.conflictWith(view).stream())
+                .findFirst()
+                .ifPresent(conflict -> {
+                    foreign.add(node);
+                    if (!excluded.contains(node)) {
+                        LOG.warn(
+                                "Not using a new coordinator while it appears to belong to another cluster, node={}, problem={}",
+                                node,
+                                conflict);
+                    }
+                }));
+        excluded = foreign;
+        return found.stream()
+                .filter(node -> used.contains(node) || (views.containsKey(node) && !foreign.contains(node)))
+                .toList();
     }
 
     /** Returns why no request may be sent, or null. Never blocks; starts a check in the background if one is due. */
@@ -103,10 +154,12 @@ final class ClusterCheck {
     }
 
     private void check() {
-        Map<Pair, Optional<String>> found = compare();
+        List<Endpoint> listed = nodes.get();
+        conflicts.keySet().removeIf(pair -> !listed.contains(pair.first()) || !listed.contains(pair.second()));
+        Map<Pair, Optional<String>> found = listed.size() < 2 ? Map.of() : compare(listed);
         if (found.entrySet().stream()
                 .anyMatch(pair -> pair.getValue().isPresent() && !conflicts.containsKey(pair.getKey()))) {
-            Map<Pair, Optional<String>> again = pause() ? compare() : Map.of();
+            Map<Pair, Optional<String>> again = pause() ? compare(listed) : Map.of();
             found.forEach((pair, conflict) -> conflict.flatMap(seen -> again.getOrDefault(pair, Optional.empty()))
                     .ifPresent(confirmed -> conflicts.put(pair, confirmed)));
         }
@@ -117,8 +170,8 @@ final class ClusterCheck {
         });
         refusal = conflicts.entrySet().stream()
                 .findFirst()
-                .map(conflict -> urls.get(conflict.getKey().first()) + " and "
-                        + urls.get(conflict.getKey().second()) + " in concordat.coordinator.urls are not one cluster: "
+                .map(conflict -> conflict.getKey().first() + " and "
+                        + conflict.getKey().second() + " in " + origin + " are not one cluster: "
                         + conflict.getValue())
                 .orElse(null);
         finished();
@@ -130,15 +183,14 @@ final class ClusterCheck {
     }
 
     /** Reads every node twice, so that each view has an earlier and a later one of every other node. */
-    private Map<Pair, Optional<String>> compare() {
-        Map<Integer, NodeView> earlier =
-                read(IntStream.range(0, urls.size()).boxed().toList());
-        Map<Integer, NodeView> later = earlier.size() < 2 ? Map.of() : read(earlier.keySet());
+    private Map<Pair, Optional<String>> compare(List<Endpoint> listed) {
+        Map<Endpoint, NodeView> earlier = read(listed);
+        Map<Endpoint, NodeView> later = earlier.size() < 2 ? Map.of() : read(earlier.keySet());
         Map<Pair, Optional<String>> found = new LinkedHashMap<>();
         earlier.forEach((one, before) -> later.forEach((other, after) -> {
             if (!one.equals(other) && later.containsKey(one)) {
                 found.merge(
-                        new Pair(Math.min(one, other), Math.max(one, other)),
+                        Pair.of(one, other, listed),
                         before.conflictWith(after),
                         (first, second) -> first.or(() -> second));
             }
@@ -146,16 +198,16 @@ final class ClusterCheck {
         return found;
     }
 
-    private Map<Integer, NodeView> read(Collection<Integer> nodes) {
-        Map<Integer, CompletableFuture<RequestResult>> calls = new LinkedHashMap<>();
-        nodes.forEach(node -> calls.put(
+    private Map<Endpoint, NodeView> read(Collection<Endpoint> which) {
+        Map<Endpoint, CompletableFuture<RequestResult>> calls = new LinkedHashMap<>();
+        which.forEach(node -> calls.put(
                 node,
                 reader.apply(node, TIMEOUT)
                         .completeOnTimeout(
                                 new RequestResult.Lost("no response in time"),
                                 TIMEOUT.toMillis(),
                                 TimeUnit.MILLISECONDS)));
-        Map<Integer, NodeView> views = new LinkedHashMap<>();
+        Map<Endpoint, NodeView> views = new LinkedHashMap<>();
         calls.forEach((node, call) -> view(call.join()).ifPresent(view -> views.put(node, view)));
         return views;
     }

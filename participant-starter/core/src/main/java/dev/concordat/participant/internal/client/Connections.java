@@ -1,9 +1,16 @@
 package dev.concordat.participant.internal.client;
 
+import java.net.ProxySelector;
 import java.net.http.HttpClient;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,23 +20,36 @@ import org.jspecify.annotations.Nullable;
 final class Connections {
 
     private final CoordinatorSettings settings;
-    private volatile Made made;
+    private final Map<Endpoint, Made> byAddress = new ConcurrentHashMap<>();
+    private volatile Made shared;
 
     private record Made(@Nullable SSLContext context, HttpClient client) {}
 
     Connections(CoordinatorSettings settings) {
         this.settings = settings;
-        this.made = make(context());
+        this.shared = make(context(), null);
     }
 
-    HttpClient client() {
+    HttpClient client(Endpoint node) {
         SSLContext context = context();
-        Made present = made;
+        if (node.address() != null) {
+            return byAddress.compute(
+                            node,
+                            (same, made) ->
+                                    made != null && Objects.equals(made.context, context) ? made : make(context, node))
+                    .client;
+        }
+        Made present = shared;
         if (!Objects.equals(present.context, context)) {
-            present = make(context);
-            made = present;
+            present = make(context, null);
+            shared = present;
         }
         return present.client;
+    }
+
+    /** Releases the clients of all other nodes. */
+    void retain(Collection<Endpoint> nodes) {
+        byAddress.keySet().retainAll(nodes);
     }
 
     private @Nullable SSLContext context() {
@@ -37,7 +57,7 @@ final class Connections {
         return tls == null ? null : tls.get();
     }
 
-    private Made make(@Nullable SSLContext context) {
+    private Made make(@Nullable SSLContext context, @Nullable Endpoint node) {
         // HTTP/2 by upgrade costs a round trip and gains nothing here; redirects could lead anywhere.
         HttpClient.Builder client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -45,6 +65,14 @@ final class Connections {
                 .connectTimeout(settings.connectTimeout());
         if (context != null) {
             client.sslContext(context);
+        }
+        if (node != null && node.via() != null) {
+            client.proxy(ProxySelector.of(node.via()));
+        }
+        if (node != null && node.serverName() != null) {
+            SSLParameters parameters = new SSLParameters();
+            parameters.setServerNames(List.of(new SNIHostName(node.serverName())));
+            client.sslParameters(parameters);
         }
         return new Made(context, client.build());
     }

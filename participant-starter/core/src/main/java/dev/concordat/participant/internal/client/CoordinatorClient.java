@@ -20,6 +20,7 @@ import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
 import io.micrometer.observation.ObservationRegistry;
+import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -291,6 +292,11 @@ public final class CoordinatorClient {
                         LeaseReply.Kind.REFUSED);
             default -> LeaseReply.failed(text, LeaseReply.Kind.REFUSED);
         };
+    }
+
+    /** Returns the base URLs of the nodes that are currently known. */
+    public List<URI> urls() {
+        return transport.urls();
     }
 
     /** Returns a client for long polls, which shares this one's connections and preferred node. */

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connection settings for the coordinators.
  *
- * @param urls the base URLs of the nodes; every node serves every request
+ * @param nodes where the nodes are found; every node serves every request
  * @param token supplies this service's token for each request; null to send none
  * @param connectTimeout the connect timeout of one attempt
  * @param requestTimeout the timeout of one attempt, from request to response
@@ -21,18 +21,23 @@ import org.jspecify.annotations.Nullable;
  * @param awaitsCompletion whether a commit request also waits briefly for its branches to commit
  */
 public record CoordinatorSettings(
-        List<URI> urls,
+        NodeSource nodes,
         @Nullable Supplier<String> token,
         Duration connectTimeout,
         Duration requestTimeout,
         Duration hedgeAfter,
         @Nullable Supplier<SSLContext> tls,
         boolean awaitsCompletion) {
-    public CoordinatorSettings {
-        urls = List.copyOf(urls);
-        if (urls.isEmpty()) {
-            throw new IllegalArgumentException("at least one coordinator URL is required");
-        }
+    /** Creates settings with configured URLs. */
+    public CoordinatorSettings(
+            List<URI> urls,
+            @Nullable Supplier<String> token,
+            Duration connectTimeout,
+            Duration requestTimeout,
+            Duration hedgeAfter,
+            @Nullable Supplier<SSLContext> tls,
+            boolean awaitsCompletion) {
+        this(NodeSource.of(urls), token, connectTimeout, requestTimeout, hedgeAfter, tls, awaitsCompletion);
     }
 
     /** Creates settings with a fixed token and no SSL context, whose commits wait only for the decision. */
@@ -46,7 +51,7 @@ public record CoordinatorSettings(
     }
 
     /** Returns the settings that a request plan needs. */
-    RequestTimeouts patience() {
-        return new RequestTimeouts(urls.size(), requestTimeout, hedgeAfter);
+    RequestTimeouts timeouts(int count) {
+        return new RequestTimeouts(count, requestTimeout, hedgeAfter);
     }
 }

@@ -8,6 +8,7 @@ import dev.concordat.protocol.LeaderHeader;
 import dev.concordat.protocol.TlsFailure;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
@@ -17,14 +18,16 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -48,44 +51,80 @@ final class CoordinatorTransport {
     private final BlockingConnections blocking;
     private final ClientThreads threads = new ClientThreads();
     private final HedgeBudget hedges = new HedgeBudget();
-    private final AtomicInteger preferred = new AtomicInteger();
-    private final OlderNodes older;
+    private final AtomicReference<@Nullable Endpoint> preferred = new AtomicReference<>();
+    private final NodeList list;
+    private final OlderNodes older = new OlderNodes(System::nanoTime);
     private final LeaderHint leaderHint = new LeaderHint(System::nanoTime);
-    private final List<CommitGroups> groups;
+    private final Map<Endpoint, CommitGroups> groups = new ConcurrentHashMap<>();
     private final ClusterCheck cluster;
     private volatile Runnable onPreferred = () -> {};
 
     CoordinatorTransport(CoordinatorSettings settings) {
+        this(settings, InetAddress::getAllByName);
+    }
+
+    CoordinatorTransport(CoordinatorSettings settings, NodeLookup.Resolver dns) {
         this.settings = settings;
-        this.older = new OlderNodes(settings.urls().size(), System::nanoTime);
         this.connections = new Connections(settings);
         this.blocking = new BlockingConnections(settings);
-        this.groups = IntStream.range(0, settings.urls().size())
-                .mapToObj(node -> new CommitGroups(
-                        System::nanoTime,
-                        (path, body, timeout) -> attempt(commit(path, body, Map.of(), node, timeout)),
-                        threads::later))
-                .toList();
+        this.list = new NodeList(settings.nodes(), dns, this::admit, System::nanoTime);
         this.cluster = new ClusterCheck(
-                settings.urls(),
-                (node, timeout) -> exchange(request("GET", "/v1/cluster", null, node, timeout)),
+                list::get,
+                settings.nodes().origin(),
+                (node, timeout) -> exchange(node, request("GET", "/v1/cluster", null, node, timeout)),
                 System::nanoTime,
                 ClusterCheck.CONFIRMATION);
+        list.start();
+    }
+
+    /** Selects the nodes to use after a lookup, and releases what was kept for those that are gone. */
+    private List<Endpoint> admit(List<Endpoint> used, List<Endpoint> found) {
+        if (used.isEmpty()) {
+            return found;
+        }
+        List<Endpoint> both = Stream.concat(used.stream(), found.stream()).toList();
+        groups.keySet().retainAll(both);
+        connections.retain(both);
+        return cluster.admit(used, found);
     }
 
     ClusterCheck cluster() {
         return cluster;
     }
 
-    /** Prefers the node with this URL from now on, if it is one of the configured nodes. */
+    /** Returns the URLs of the current nodes. */
+    List<URI> urls() {
+        return list.get().stream().map(Endpoint::url).distinct().toList();
+    }
+
+    /** Returns the node that is {@code turn} places after the preferred one; null if none has been found yet. */
+    private @Nullable Endpoint node(int turn) {
+        List<Endpoint> nodes = list.get();
+        return nodes.isEmpty() ? null : nodes.get((first(nodes) + turn) % nodes.size());
+    }
+
+    private int first(List<Endpoint> nodes) {
+        Endpoint node = preferred.get();
+        return node == null ? 0 : Math.max(0, nodes.indexOf(node));
+    }
+
+    private String noNodes() {
+        return "no coordinator has been found by " + settings.nodes().origin();
+    }
+
+    private CommitGroups groups(Endpoint node) {
+        return groups.computeIfAbsent(
+                node,
+                same -> new CommitGroups(
+                        System::nanoTime,
+                        (path, body, timeout) -> attempt(node, commit(path, body, Map.of(), node, timeout)),
+                        threads::later));
+    }
+
+    /** Prefers the node with this URL from now on, if it is in the list. */
     void lead(String url) {
-        boolean news = leaderHint.isNews(url);
-        for (int node = 0; news && node < settings.urls().size(); node++) {
-            if (base(node).equals(withoutSlash(url))) {
-                preferred.set(node);
-            }
-        }
-        if (news) {
+        if (leaderHint.isNews(url)) {
+            list.get().stream().filter(node -> node.isAt(url)).findFirst().ifPresent(preferred::set);
             onPreferred.run();
         }
     }
@@ -95,8 +134,9 @@ final class CoordinatorTransport {
         onPreferred = listener;
     }
 
+    /** Returns the number of nodes, at least one. */
     int nodes() {
-        return settings.urls().size();
+        return Math.max(1, list.get().size());
     }
 
     /**
@@ -109,8 +149,12 @@ final class CoordinatorTransport {
         if (refusal != null) {
             throw new IOException(refusal);
         }
+        Endpoint node = node(turn);
+        if (node == null) {
+            throw new IOException(noNodes());
+        }
         BlockingConnections.Response response =
-                blocking.post(request("POST", path, "", (preferred.get() + turn) % nodes(), timeout), body, timeout);
+                blocking.post(node, request("POST", path, "", node, timeout), body, timeout);
         if (response.leader() != null) {
             lead(response.leader());
         }
@@ -123,17 +167,18 @@ final class CoordinatorTransport {
     }
 
     RequestResult send(String method, String path, @Nullable String body, Duration budget) {
-        return send((node, timeout) -> attempt(request(method, path, body, node, timeout)), Budget.of(budget));
+        return send((node, timeout) -> attempt(node, request(method, path, body, node, timeout)), Budget.of(budget));
     }
 
     /** Posts a request with additional headers. */
     RequestResult post(String path, String body, Map<String, String> headers, Budget budget) {
-        return send((node, timeout) -> attempt(with(headers, request("POST", path, body, node, timeout))), budget);
+        return send(
+                (node, timeout) -> attempt(node, with(headers, request("POST", path, body, node, timeout))), budget);
     }
 
     /** Posts a commit that needs a voting round first. */
     RequestResult commit(String path, String body, Map<String, String> headers, Budget budget) {
-        return send((node, timeout) -> attempt(commit(path, body, headers, node, timeout)), budget);
+        return send((node, timeout) -> attempt(node, commit(path, body, headers, node, timeout)), budget);
     }
 
     /**
@@ -144,13 +189,14 @@ final class CoordinatorTransport {
     RequestResult commit(
             GroupedCommit commit, String path, String body, Map<String, String> headers, Budget budget, boolean await) {
         return send(
-                (node, timeout) -> groups.get(node)
+                (node, timeout) -> groups(node)
                         .ask(
                                 commit,
                                 new CommitGroups.Alone(
                                         body.length(),
                                         timeout,
                                         () -> attempt(
+                                                node,
                                                 await
                                                         ? commit(path, body, headers, node, timeout)
                                                         : with(headers, request("POST", path, body, node, timeout))))),
@@ -165,8 +211,12 @@ final class CoordinatorTransport {
      * @throws InterruptedException if the thread was interrupted
      */
     RequestResult awaitBranches(int turn, String path, String body, Duration limit) throws InterruptedException {
-        int node = (preferred.get() + turn) % settings.urls().size();
-        CompletableFuture<RequestResult> answer = attempt(with(AWAITING, request("POST", path, body, node, limit)));
+        Endpoint node = node(turn);
+        if (node == null) {
+            return new RequestResult.NotDelivered(noNodes());
+        }
+        CompletableFuture<RequestResult> answer =
+                attempt(node, with(AWAITING, request("POST", path, body, node, limit)));
         try {
             return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {
@@ -177,7 +227,7 @@ final class CoordinatorTransport {
     }
 
     /** Builds a commit request that also waits for the branches, unless the response might then exceed the timeout. */
-    private HttpRequest commit(String path, String body, Map<String, String> headers, int node, Duration timeout) {
+    private HttpRequest commit(String path, String body, Map<String, String> headers, Endpoint node, Duration timeout) {
         HttpRequest request = with(headers, request("POST", path, body, node, timeout));
         return settings.awaitsCompletion() && timeout.compareTo(ENOUGH) > 0 ? with(AWAITING, request) : request;
     }
@@ -196,37 +246,64 @@ final class CoordinatorTransport {
         return send(
                 (node, timeout) -> {
                     Supplier<CompletableFuture<RequestResult>> plainly =
-                            () -> attempt(request("POST", path, bodyForOlder, node, timeout));
+                            () -> attempt(node, request("POST", path, bodyForOlder, node, timeout));
                     return older.contains(node)
                             ? plainly.get()
-                            : older.ask(node, attempt(request("POST", path, body, node, timeout)), plainly);
+                            : older.ask(node, attempt(node, request("POST", path, body, node, timeout)), plainly);
                 },
                 Budget.of(budget));
     }
 
     private interface Attempt {
-        CompletableFuture<RequestResult> at(int node, Duration timeout);
+        CompletableFuture<RequestResult> at(Endpoint node, Duration timeout);
     }
 
     private RequestResult send(Attempt attempt, Budget budget) {
-        Nodes nodes = new Nodes() {
-            @Override
-            public CompletableFuture<RequestResult> ask(int node, Duration timeout) {
-                return attempt.at(node, timeout);
-            }
-
-            @Override
-            public void prefer(int from, int to) {
-                if (preferred.compareAndSet(from, to) && from != to) {
-                    onPreferred.run();
-                }
-            }
-        };
-        return new Exchange(nodes, settings, hedges, preferred.get(), budget).run();
+        List<Endpoint> nodes = list.get();
+        int count = Math.max(1, nodes.size());
+        int first = first(nodes);
+        return new Exchange(new Rotation(attempt, count, first), settings.timeouts(count), hedges, first, budget).run();
     }
 
-    private HttpRequest request(String method, String path, @Nullable String body, int node, Duration timeout) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base(node) + path))
+    /** Maps the positions in one request's plan to the nodes that are current at each attempt. */
+    private final class Rotation implements Nodes {
+
+        private final Attempt attempt;
+        private final @Nullable Endpoint[] tried;
+        private int next;
+
+        Rotation(Attempt attempt, int count, int first) {
+            this.attempt = attempt;
+            this.tried = new Endpoint[count];
+            this.next = first;
+        }
+
+        @Override
+        public CompletableFuture<RequestResult> ask(int position, Duration timeout) {
+            List<Endpoint> nodes = list.get();
+            if (nodes.isEmpty()) {
+                return CompletableFuture.completedFuture(new RequestResult.NotDelivered(noNodes()));
+            }
+            Endpoint node = nodes.get(next++ % nodes.size());
+            tried[position] = node;
+            return attempt.at(node, timeout);
+        }
+
+        @Override
+        public void prefer(int from, int to) {
+            if (from == to) {
+                return;
+            }
+            Endpoint before = preferred.get();
+            Endpoint after = tried[to] == null ? node(1) : tried[to];
+            if (Objects.equals(node(0), tried[from]) && preferred.compareAndSet(before, after)) {
+                onPreferred.run();
+            }
+        }
+    }
+
+    private HttpRequest request(String method, String path, @Nullable String body, Endpoint node, Duration timeout) {
+        HttpRequest.Builder request = HttpRequest.newBuilder(node.uri(path))
                 .timeout(timeout)
                 .header("User-Agent", AGENT)
                 .header("Accept", "application/json, application/problem+json");
@@ -241,23 +318,15 @@ final class CoordinatorTransport {
                 .build();
     }
 
-    private String base(int node) {
-        return withoutSlash(settings.urls().get(node).toString());
-    }
-
-    private static String withoutSlash(String base) {
-        return base.endsWith("/") ? base.substring(0, base.length() - 1) : base;
-    }
-
-    private CompletableFuture<RequestResult> attempt(HttpRequest request) {
+    private CompletableFuture<RequestResult> attempt(Endpoint node, HttpRequest request) {
         String refusal = cluster.refusal();
         return refusal == null
-                ? exchange(request)
+                ? exchange(node, request)
                 : CompletableFuture.completedFuture(new RequestResult.NotDelivered(refusal));
     }
 
-    private CompletableFuture<RequestResult> exchange(HttpRequest request) {
-        HttpClient client = connections.client();
+    private CompletableFuture<RequestResult> exchange(Endpoint node, HttpRequest request) {
+        HttpClient client = connections.client(node);
         // The future of sendAsync completes in the common pool, regardless of the client's executor.
         CompletableFuture<HttpResponse<String>> call =
                 threads.call(() -> client.send(request, headers -> new BoundedBody()));

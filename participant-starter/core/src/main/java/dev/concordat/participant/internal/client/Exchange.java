@@ -4,6 +4,7 @@ import dev.concordat.participant.internal.request.HedgeBudget;
 import dev.concordat.participant.internal.request.RequestPlan;
 import dev.concordat.participant.internal.request.RequestPlan.Step;
 import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.participant.internal.request.RequestTimeouts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -25,11 +26,11 @@ final class Exchange {
     private final BlockingQueue<Ended> ended = new LinkedBlockingQueue<>();
     private final List<CompletableFuture<RequestResult>> attempts = new ArrayList<>();
 
-    Exchange(Nodes nodes, CoordinatorSettings settings, HedgeBudget hedges, int first, Budget budget) {
+    Exchange(Nodes nodes, RequestTimeouts timeouts, HedgeBudget hedges, int first, Budget budget) {
         long now = System.nanoTime();
         this.nodes = nodes;
         this.plan = new RequestPlan(
-                settings.patience(),
+                timeouts,
                 hedges,
                 ThreadLocalRandom.current(),
                 nodes::prefer,

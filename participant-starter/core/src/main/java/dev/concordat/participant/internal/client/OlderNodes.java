@@ -3,11 +3,11 @@ package dev.concordat.participant.internal.client;
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.ProblemType;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers nodes of an older version, which reject requests with unknown fields. The entries expire, because nodes are
@@ -22,15 +22,14 @@ final class OlderNodes {
     private static final int BAD_REQUEST = 400;
     private static final String INVALID_REQUEST = "invalid-request";
 
-    private final AtomicReferenceArray<@Nullable Long> until;
+    private final Map<Endpoint, Long> until = new ConcurrentHashMap<>();
     private final LongSupplier nanos;
 
-    OlderNodes(int nodes, LongSupplier nanos) {
-        this.until = new AtomicReferenceArray<>(nodes);
+    OlderNodes(LongSupplier nanos) {
         this.nanos = nanos;
     }
 
-    boolean contains(int node) {
+    boolean contains(Endpoint node) {
         Long end = until.get(node);
         return end != null && end - nanos.getAsLong() > 0;
     }
@@ -40,14 +39,15 @@ final class OlderNodes {
      * older version understands.
      */
     CompletableFuture<RequestResult> ask(
-            int node, CompletableFuture<RequestResult> first, Supplier<CompletableFuture<RequestResult>> plainly) {
+            Endpoint node, CompletableFuture<RequestResult> first, Supplier<CompletableFuture<RequestResult>> plainly) {
         CompletableFuture<RequestResult> both = first.thenCompose(reply -> {
             if (!isRefused(reply)) {
                 return CompletableFuture.completedFuture(reply);
             }
             return plainly.get().thenApply(second -> {
                 if (second instanceof RequestResult.Answered answered && answered.status() == OK) {
-                    until.set(node, nanos.getAsLong() + MEMORY.toNanos());
+                    until.keySet().removeIf(other -> !contains(other));
+                    until.put(node, nanos.getAsLong() + MEMORY.toNanos());
                 }
                 return second;
             });

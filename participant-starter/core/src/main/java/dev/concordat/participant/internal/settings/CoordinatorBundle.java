@@ -34,23 +34,28 @@ public final class CoordinatorBundle implements Supplier<SSLContext> {
      * @param bundles null if the application has none
      */
     public static CoordinatorBundle open(@Nullable SslBundles bundles, String name) {
+        return open(bundles, name, PROPERTY);
+    }
+
+    /** Loads the bundle that another property names. */
+    public static CoordinatorBundle open(@Nullable SslBundles bundles, String name, String property) {
         if (bundles == null) {
-            throw unknown(name);
+            throw unknown(property, name);
         }
         try {
             return new CoordinatorBundle(bundles, name);
         } catch (NoSuchSslBundleException e) {
-            throw unknown(name);
+            throw unknown(property, name);
         } catch (IllegalStateException e) {
             throw new InvalidSettingException(
-                    PROPERTY + " is '" + name + "', which cannot be read: " + e.getMessage() + ".",
+                    property + " is '" + name + "', which cannot be read: " + e.getMessage() + ".",
                     "Check the files and passwords under spring.ssl.bundle.pem." + name + ".");
         }
     }
 
-    private static InvalidSettingException unknown(String name) {
+    private static InvalidSettingException unknown(String property, String name) {
         return new InvalidSettingException(
-                PROPERTY + " is '" + name + "', but there is no SSL bundle of that name.",
+                property + " is '" + name + "', but there is no SSL bundle of that name.",
                 "Define it under spring.ssl.bundle.pem." + name + ", or use the name of an existing bundle.");
     }
 

@@ -1,0 +1,62 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.discovery.EtcdDiscoveryClient;
+import dev.concordat.participant.internal.discovery.EtcdRegistry;
+import dev.concordat.participant.internal.discovery.NodeSources;
+import dev.concordat.participant.internal.settings.CoordinatorBundle;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.protocol.internal.discovery.Etcd;
+import dev.concordat.protocol.internal.discovery.RegistryHttp;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Configures how the coordinators are found. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties({CoordinatorServiceProperties.class, DiscoveryProperties.class})
+class DiscoveryConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    NodeSources concordatNodeSources(BeanFactory beans) {
+        return new NodeSources(beans);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    @ConditionalOnProperty(name = "concordat.discovery.type", havingValue = "etcd")
+    EtcdRegistry concordatEtcdRegistry(DiscoveryProperties properties, ObjectProvider<SslBundles> bundles) {
+        String bundle = properties.sslBundle();
+        try {
+            RegistryHttp http = new RegistryHttp(
+                    properties.endpoints(),
+                    bundle == null
+                            ? null
+                            : CoordinatorBundle.open(
+                                    bundles.getIfAvailable(), bundle, "concordat.discovery.ssl-bundle"));
+            return new EtcdRegistry(new Etcd(http, properties.username(), properties.password()));
+        } catch (IllegalArgumentException e) {
+            throw new InvalidSettingException(
+                    "concordat.discovery.endpoints is not usable: " + e.getMessage() + ".",
+                    "List the client URLs of etcd, such as http://127.0.0.1:2379.");
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.client.discovery.DiscoveryClient")
+    @ConditionalOnProperty(name = "concordat.discovery.type", havingValue = "etcd")
+    static class EtcdDiscoveryClientConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean
+        EtcdDiscoveryClient concordatEtcdDiscoveryClient(EtcdRegistry registry) {
+            return new EtcdDiscoveryClient(registry);
+        }
+    }
+}

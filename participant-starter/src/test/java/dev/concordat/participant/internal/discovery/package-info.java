@@ -1,0 +1,5 @@
+/** Tests of coordinator discovery. */
+@NullMarked
+package dev.concordat.participant.internal.discovery;
+
+import org.jspecify.annotations.NullMarked;
