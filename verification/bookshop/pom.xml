@@ -89,6 +89,11 @@
       <artifactId>spring-boot-starter-test</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-test</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.initiator.OwnBranches;
@@ -9,10 +8,14 @@ import dev.concordat.participant.internal.jdbc.datasource.Draining;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LeaseTerms;
+import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.internal.settings.OwnAddress;
 import io.micrometer.observation.ObservationRegistry;
@@ -26,6 +29,7 @@ import org.springframework.boot.context.properties.EnableConfigurationProperties
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.Environment;
@@ -39,13 +43,15 @@ class DeliveryConfiguration {
 
     @Bean
     LeaseTerms concordatLeaseTerms(
-            DataSourceRegistry arrivals,
+            LocalDatabases databases,
+            ResourceRegistry resources,
             ConcordatProperties properties,
             DeliveryProperties delivery,
             Identity identity,
             Environment environment) {
         return new LeaseTerms(
-                arrivals,
+                databases,
+                resources::hasNamed,
                 () -> OwnAddress.of(
                         properties.participant().url(),
                         environment,
@@ -57,20 +63,21 @@ class DeliveryConfiguration {
     @Bean(LIFECYCLE)
     ParticipantLifecycle concordatParticipantLifecycle(
             ConfigurableApplicationContext context,
-            DataSourceRegistry arrivals,
-            BranchResource resource,
+            LocalDatabases databases,
+            CoordinatorContact contact,
+            ResourceRouter resource,
             PhaseTwo phaseTwo,
             LeaseTerms terms,
             ObjectProvider<CoordinatorClient> clients,
             ObjectProvider<ObservationRegistry> observations,
             ConcordatProperties properties,
             Identity identity,
-            EnlistmentStatus takingPart) {
+            ObjectProvider<EnlistmentStatus> enlistment) {
         Duration interval = properties.recovery().interval();
         boolean unsettled =
                 identity.missing() != null || properties.coordinator().urls().isEmpty();
-        if (unsettled && takingPart.isImpossible()) {
-            return new ParticipantLifecycle(context, arrivals, () -> {}, () -> null, () -> {}, interval);
+        if (unsettled && enlistment.stream().anyMatch(EnlistmentStatus::isImpossible)) {
+            return new ParticipantLifecycle(context, databases, contact, () -> {}, () -> null, () -> {}, interval);
         }
         outliveDataSources(context.getBeanFactory());
         CoordinatorClient coordinators = clients.getObject();
@@ -90,13 +97,14 @@ class DeliveryConfiguration {
                 properties.recovery().grace());
         ParticipantLifecycle lifecycle = new ParticipantLifecycle(
                 context,
-                arrivals,
+                databases,
+                contact,
                 resolver::run,
                 () -> new Delivery(
                         settings,
                         new Lease(
                                 coordinators,
-                                arrivals.contact(),
+                                contact,
                                 settings.cluster(),
                                 settings.participant(),
                                 settings.names(),
@@ -143,6 +151,7 @@ class DeliveryConfiguration {
     }
 
     @Bean
+    @Conditional(OnDataSource.class)
     Draining concordatDraining(
             DataSourceRegistry arrivals, ConcordatProperties properties, ParticipantLifecycle lifecycle) {
         return new Draining(

@@ -20,7 +20,7 @@ import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
-import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -40,7 +40,7 @@ import org.springframework.core.env.Environment;
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSource.class)
 @EnableConfigurationProperties(CallbackProperties.class)
-@Import({ParticipantStartConfiguration.class, DeliveryConfiguration.class})
+@Import({ParticipantStartConfiguration.class, ResourceConfiguration.class})
 class ParticipantAutoConfiguration {
 
     /** The default thread pool size of Tomcat and Jetty. */
@@ -96,7 +96,7 @@ class ParticipantAutoConfiguration {
      * may be absent.
      */
     @Bean
-    @ConditionalOnMissingBean(BranchResource.class)
+    @ConditionalOnMissingBean(value = BranchResource.class, ignored = ResourceRouter.class)
     Databases concordatBranchResource() {
         return new Databases(new ConnectionMetadataCache());
     }
@@ -156,14 +156,5 @@ class ParticipantAutoConfiguration {
     DataSourceExamination concordatDataSourceExamination(
             ConfigurableListableBeanFactory beans, Environment environment, DataSourceRegistry arrivals) {
         return new DataSourceExamination(beans, Exclusions.of(environment), arrivals);
-    }
-
-    @Bean
-    @ConditionalOnMissingBean
-    PhaseTwo concordatPhaseTwo(BranchResource resource, ConcordatProperties properties) {
-        return new PhaseTwo(
-                resource,
-                properties.phaseTwo().poolSize(),
-                properties.phaseTwo().patience());
     }
 }

@@ -35,7 +35,7 @@ import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.servlet.DispatcherServlet;
 
 /** Auto-configures the filters and the callback servlet of a servlet application. */
-@AutoConfiguration(after = ParticipantAutoConfiguration.class)
+@AutoConfiguration(after = {ParticipantAutoConfiguration.class, ResourceAutoConfiguration.class})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @ConditionalOnWebApplication(type = ConditionalOnWebApplication.Type.SERVLET)
 @ConditionalOnClass({DispatcherServlet.class, FilterRegistrationBean.class})

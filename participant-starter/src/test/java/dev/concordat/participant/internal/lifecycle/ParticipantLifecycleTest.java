@@ -12,6 +12,7 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -32,12 +33,17 @@ class ParticipantLifecycleTest {
     private final Runnable resolver = mock();
     private final Runnable started = mock();
     private final Delivery delivery = mock();
-    private final ParticipantLifecycle lifecycle =
-            new ParticipantLifecycle(context, arrivals, resolver, () -> delivery, started, Duration.ofMillis(20));
+    private final ParticipantLifecycle lifecycle = new ParticipantLifecycle(
+            context,
+            new RegisteredDatabases(arrivals),
+            new CoordinatorContact(Duration.ZERO),
+            resolver,
+            () -> delivery,
+            started,
+            Duration.ofMillis(20));
 
     ParticipantLifecycleTest() {
         when(arrivals.admission()).thenReturn(admission);
-        when(arrivals.contact()).thenReturn(new CoordinatorContact(Duration.ZERO));
     }
 
     @AfterEach

@@ -1,8 +1,8 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import java.util.List;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
@@ -52,7 +52,7 @@ class ProbeService {
     }
 
     @Bean
-    static PhaseTwo phaseTwo(BranchResource resource, Line desk, ConcordatProperties properties) {
+    static PhaseTwo phaseTwo(ResourceRouter resource, Line desk, ConcordatProperties properties) {
         return new PhaseTwo(
                 new PhaseTwoMoments(resource, desk),
                 properties.phaseTwo().poolSize(),

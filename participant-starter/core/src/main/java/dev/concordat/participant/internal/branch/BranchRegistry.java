@@ -100,7 +100,12 @@ public final class BranchRegistry {
 
     /** Assigns a branch id to a local transaction: the context's own branch first, then its children. */
     public synchronized BranchId openLocal() {
-        BranchId branch = open(() -> own != null && !branches.containsKey(own) ? own : names.next());
+        // A caller may have chosen an id that would route the outcome to another resource.
+        BranchId branch = open(() -> own != null
+                        && !branches.containsKey(own)
+                        && ResourceTag.nameIn(own).isEmpty()
+                ? own
+                : names.next());
         locals.add(branch);
         return branch;
     }
@@ -249,6 +254,17 @@ public final class BranchRegistry {
     public synchronized void rolledBack(LocalWork work) {
         if (!sealed && !work.mayBeMissed()) {
             missed.add(work);
+        }
+    }
+
+    /** Records a local branch whose work failed and may have left something behind, so that it must receive an abort. */
+    public synchronized void abandoned(BranchId branch, LocalWork work) {
+        if (!sealed) {
+            close(
+                    branch,
+                    work.mayBeMissed()
+                            ? new LeftOut(self)
+                            : new Missing(work, "rolled-back", work.describe() + " failed", true));
         }
     }
 

@@ -38,6 +38,11 @@ public final class LocalWorks {
                         || (active && TransactionSynchronizationManager.isCurrentTransactionReadOnly()));
     }
 
+    /** Describes work that the current thread does in a resource that has no local transaction of Spring's. */
+    public static LocalWork of(String definition) {
+        return new LocalWork(definition, TOLERATED.get() != null);
+    }
+
     /**
      * Adds the caller to the name of a library method, such as the {@code save} that all repositories share, which
      * would otherwise be ambiguous.

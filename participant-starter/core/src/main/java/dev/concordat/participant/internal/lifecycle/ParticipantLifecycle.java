@@ -1,10 +1,9 @@
 package dev.concordat.participant.internal.lifecycle;
 
 import dev.concordat.participant.internal.delivery.Delivery;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import java.time.Duration;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +27,9 @@ public final class ParticipantLifecycle
 
     private static final int TASKS = 3;
 
-    /** The interval between checks while branches wait for slots; about the duration of some transactions. */
-    private static final Duration GLANCE = Duration.ofMillis(20);
-
     private final ApplicationContext context;
-    private final DataSourceRegistry arrivals;
+    private final LocalDatabases databases;
+    private final CoordinatorContact contact;
     private final Runnable resolver;
     private final Supplier<@Nullable Delivery> deliveries;
     private final Runnable started;
@@ -49,13 +46,15 @@ public final class ParticipantLifecycle
      */
     public ParticipantLifecycle(
             ApplicationContext context,
-            DataSourceRegistry arrivals,
+            LocalDatabases databases,
+            CoordinatorContact contact,
             Runnable resolver,
             Supplier<@Nullable Delivery> deliveries,
             Runnable started,
             Duration interval) {
         this.context = context;
-        this.arrivals = arrivals;
+        this.databases = databases;
+        this.contact = contact;
         this.resolver = resolver;
         this.deliveries = deliveries;
         this.started = started;
@@ -96,12 +95,10 @@ public final class ParticipantLifecycle
         BackgroundWork begun = new BackgroundWork(TASKS);
         work = begun;
         delivery = deliveries.get();
-        arrivals.contact().lookBy(() -> ifRunning(Delivery::renewForBranch));
+        contact.lookBy(() -> ifRunning(Delivery::renewForBranch));
         ifRunning(Delivery::start);
         begun.repeat("resolve branches in doubt", interval, resolver);
-        begun.repeat("watch the databases", interval, arrivals::watch);
-        begun.repeat("check for free prepared transaction slots", GLANCE, () -> arrivals.admission()
-                .lookForSlots());
+        databases.schedule(begun, interval);
     }
 
     @Override
@@ -138,12 +135,11 @@ public final class ParticipantLifecycle
     }
 
     private void drainBy(Consumer<Delivery> step) {
-        List<DataSourceRegistry.Member> members = arrivals.members();
-        members.forEach(member -> member.database().setDraining(true));
+        databases.setDraining(true);
         try {
             ifRunning(step);
         } finally {
-            members.forEach(member -> member.database().setDraining(false));
+            databases.setDraining(false);
         }
     }
 

@@ -1,7 +1,4 @@
-/**
- * Executes orders for the branches of any kind of resource, isolated from business work. Each kind of resource has its
- * own package, and this one uses no HTTP.
- */
+/** Enlists the branches of any kind of resource, routes their orders, and executes those apart from business work. */
 @NullMarked
 package dev.concordat.participant.internal.resource;
 

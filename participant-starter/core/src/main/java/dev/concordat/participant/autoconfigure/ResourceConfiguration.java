@@ -1,0 +1,94 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
+import dev.concordat.participant.internal.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.recovery.CoordinatorContact;
+import dev.concordat.participant.internal.resource.BranchResourceAdapter;
+import dev.concordat.participant.internal.resource.DefaultResource;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.resource.ScopeEnlister;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.OutcomeListener;
+import dev.concordat.participant.spi.ParticipantResource;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Configures what a participant needs whatever its resources are: enlistment, routing, phase two and delivery. */
+@Configuration(proxyBeanMethods = false)
+@Import(DeliveryConfiguration.class)
+class ResourceConfiguration {
+
+    @Bean
+    ResourceRegistry concordatResourceRegistry(ListableBeanFactory beans) {
+        DefaultResource databases = Stream.of(beans.getBeanNamesForType(BranchResource.class))
+                .filter(name -> !beans.isTypeMatch(name, ResourceRouter.class))
+                .findFirst()
+                .map(name -> new BranchResourceAdapter(beans.getBean(name, BranchResource.class)))
+                .orElse(null);
+        return new ResourceRegistry(
+                databases, () -> beans.getBeansOfType(ParticipantResource.class).values());
+    }
+
+    /** Creates lazy resource beans too, because their prepared branches must be finished even if they are never used. */
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatResourceDiscovery")
+    SmartInitializingSingleton concordatResourceDiscovery(ResourceRegistry resources) {
+        return resources::discover;
+    }
+
+    @Bean
+    ResourceRouter concordatResourceRouter(ResourceRegistry resources, ObjectProvider<OutcomeListener> listeners) {
+        return new ResourceRouter(
+                resources, SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain);
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    Enlister concordatEnlister(ObjectProvider<ResourceRegistry> resources, ObjectProvider<CoordinatorContact> contact) {
+        SingletonSupplier<ResourceRegistry> registry = SingletonSupplier.of(resources::getObject);
+        SingletonSupplier<CoordinatorContact> coordinators = SingletonSupplier.of(contact::getObject);
+        return new ScopeEnlister(
+                name -> registry.obtain().contains(name),
+                transaction -> coordinators.obtain().refusal(transaction));
+    }
+
+    @Bean
+    LocalDatabases concordatLocalDatabases(ObjectProvider<DataSourceRegistry> dataSources) {
+        DataSourceRegistry registry = dataSources.getIfAvailable();
+        return registry == null ? LocalDatabases.NONE : new RegisteredDatabases(registry);
+    }
+
+    @Bean
+    CoordinatorContact concordatCoordinatorContact(
+            ObjectProvider<DataSourceRegistry> dataSources,
+            ConcordatProperties properties,
+            ObjectProvider<ParticipantLifecycle> lifecycle) {
+        DataSourceRegistry registry = dataSources.getIfAvailable();
+        if (registry != null) {
+            return registry.contact();
+        }
+        CoordinatorContact contact =
+                new CoordinatorContact(properties.participant().maxSilence());
+        contact.registerFirstBy(() -> lifecycle.getObject().beforeFirstBranch());
+        return contact;
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    PhaseTwo concordatPhaseTwo(ResourceRouter router, ConcordatProperties properties) {
+        return new PhaseTwo(
+                router, properties.phaseTwo().poolSize(), properties.phaseTwo().patience());
+    }
+}

@@ -1,0 +1,30 @@
+package dev.concordat.participant.internal.resource;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.participant.spi.RollbackOutcome;
+
+/**
+ * The resource of all branches whose id names no other: the JDBC databases. It also has the operations that only branches held
+ * open or spread over several databases need.
+ */
+public interface DefaultResource extends ParticipantResource {
+
+    @Override
+    default String name() {
+        return "jdbc";
+    }
+
+    /** Returns the branch's lane. Orders in different lanes do not wait for each other. */
+    default String lane(BranchKey branch) {
+        return "";
+    }
+
+    /** Rolls back what this instance just prepared for a failed call, but not a concurrent execution of the same request. */
+    default RollbackOutcome withdraw(BranchKey branch) {
+        return rollback(branch);
+    }
+
+    /** Rolls back the branch if this instance holds it open, because another instance was asked to prepare it. */
+    default void disown(BranchKey branch) {}
+}

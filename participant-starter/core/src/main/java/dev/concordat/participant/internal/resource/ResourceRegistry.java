@@ -1,0 +1,86 @@
+package dev.concordat.participant.internal.resource;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.ResourceTag;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.participant.spi.ParticipantResource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the application's resources: the default one, and the others by name. Thread-safe. */
+public final class ResourceRegistry {
+
+    private final DefaultResource defaultResource;
+    private final Supplier<Collection<ParticipantResource>> beans;
+    private final Map<String, ParticipantResource> named = new ConcurrentHashMap<>();
+
+    /**
+     * Creates a registry without named resources.
+     *
+     * @param defaultResource null if the application has no DataSource
+     * @param beans returns the resource beans, which may not exist yet because they depend on this registry
+     */
+    public ResourceRegistry(
+            @Nullable DefaultResource defaultResource, Supplier<Collection<ParticipantResource>> beans) {
+        this.defaultResource = defaultResource == null ? new AbsentDatabase() : defaultResource;
+        this.beans = beans;
+    }
+
+    /** Adds the resource beans. */
+    public void discover() {
+        beans.get().forEach(this::add);
+    }
+
+    /** Adds a resource, unless it has been added before. */
+    public void add(ParticipantResource resource) {
+        String name = resource.name();
+        if (!ResourceTag.isValidName(name)) {
+            throw new InvalidSettingException(
+                    "The ParticipantResource " + resource.getClass().getName() + " is named '" + name + "'.",
+                    "Return 3 to 8 lowercase ASCII letters and digits from name(), beginning with a letter.");
+        }
+        ParticipantResource other = named.putIfAbsent(name, resource);
+        if (other != null && !other.equals(resource)) {
+            throw new InvalidSettingException(
+                    "Two resources are named '" + name + "': "
+                            + other.getClass().getName() + " and "
+                            + resource.getClass().getName() + ".",
+                    "Give each ParticipantResource its own name, because the name routes the outcomes of its branches.");
+        }
+    }
+
+    /** Whether there is a resource of this name. A branch may begin before all beans have been created. */
+    public boolean contains(String name) {
+        if (!named.containsKey(name)) {
+            discover();
+        }
+        return named.containsKey(name);
+    }
+
+    /** Whether there is any resource other than the default one. */
+    public boolean hasNamed() {
+        return !named.isEmpty();
+    }
+
+    /** Returns the resource that the branch's id refers to; empty if this instance does not have it. */
+    Optional<ParticipantResource> of(BranchKey branch) {
+        Optional<String> name = ResourceTag.nameIn(branch.branch());
+        return name.isEmpty() ? Optional.of(defaultResource) : name.map(named::get);
+    }
+
+    /** Returns the resource of all branches whose id names no other. */
+    public DefaultResource defaultResource() {
+        return defaultResource;
+    }
+
+    List<ParticipantResource> all() {
+        return Stream.concat(Stream.of(defaultResource), named.values().stream())
+                .toList();
+    }
+}

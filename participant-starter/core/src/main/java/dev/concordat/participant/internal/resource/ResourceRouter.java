@@ -1,0 +1,143 @@
+package dev.concordat.participant.internal.resource;
+
+import dev.concordat.participant.BranchAnswer;
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.ResourceTag;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.OutcomeListener;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Routes each order to the resource that the branch id names, which needs no memory and so works at any instance and after a
+ * restart. An order for a resource that this instance lacks is retried, because another instance or version may have it.
+ * Thread-safe.
+ */
+public final class ResourceRouter implements BranchResource {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ResourceRouter.class);
+
+    private final ResourceRegistry resources;
+    private final Supplier<List<OutcomeListener>> listeners;
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
+
+    public ResourceRouter(ResourceRegistry resources, Supplier<List<OutcomeListener>> listeners) {
+        this.resources = resources;
+        this.listeners = listeners;
+    }
+
+    @Override
+    public BranchAnswer carryOut(Order order, BranchKey branch) {
+        ParticipantResource resource = resources.of(branch).orElse(null);
+        if (resource == null) {
+            return missing(order, branch);
+        }
+        return switch (order) {
+            case PREPARE -> {
+                VoteOutcome vote = resource.vote(branch);
+                yield new BranchAnswer(vote.vote(), vote.detail());
+            }
+            case COMMIT -> committed(branch, resource.commit(branch));
+            case ABORT -> rolledBack(branch, resource.rollback(branch));
+        };
+    }
+
+    private static BranchAnswer missing(Order order, BranchKey branch) {
+        String reason = "this instance has no resource named '"
+                + ResourceTag.nameIn(branch.branch()).orElse("") + "'; start an instance that has it";
+        return switch (order) {
+            case PREPARE -> throw new IllegalStateException(reason);
+            case COMMIT -> new BranchAnswer(CommitResult.RETRY, reason);
+            case ABORT -> new BranchAnswer(AbortResult.RETRY, reason);
+        };
+    }
+
+    private BranchAnswer committed(BranchKey branch, CommitOutcome outcome) {
+        if (outcome.result() == CommitResult.DONE) {
+            notifyListeners(branch, true);
+        }
+        return new BranchAnswer(outcome.result(), outcome.detail());
+    }
+
+    private BranchAnswer rolledBack(BranchKey branch, RollbackOutcome outcome) {
+        if (outcome.result() == AbortResult.DONE) {
+            notifyListeners(branch, false);
+        }
+        return new BranchAnswer(outcome.result(), outcome.detail());
+    }
+
+    private void notifyListeners(BranchKey branch, boolean committed) {
+        for (OutcomeListener listener : listeners.get()) {
+            try {
+                listener.onOutcome(branch, committed);
+            } catch (RuntimeException e) {
+                LOG.warn(
+                        "An outcome listener failed, transaction={}, branch={}",
+                        branch.transaction(),
+                        branch.branch(),
+                        e);
+            }
+        }
+    }
+
+    @Override
+    public String lane(BranchKey branch) {
+        return resources
+                .of(branch)
+                .map(resource ->
+                        resource instanceof DefaultResource jdbc ? jdbc.lane(branch) : "resource " + resource.name())
+                .orElse("");
+    }
+
+    @Override
+    public BranchAnswer withdraw(BranchKey branch) {
+        return ResourceTag.nameIn(branch.branch()).isPresent()
+                ? carryOut(Order.ABORT, branch)
+                : rolledBack(branch, resources.defaultResource().withdraw(branch));
+    }
+
+    @Override
+    public void disown(BranchKey branch) {
+        resources.defaultResource().disown(branch);
+    }
+
+    /** Lists the branches of all reachable resources, and fails only if none is reachable. */
+    @Override
+    public List<InDoubtBranch> inDoubt() {
+        List<ParticipantResource> all = resources.all();
+        List<PreparedBranch> found = new ArrayList<>();
+        int failures = 0;
+        for (ParticipantResource resource : all) {
+            try {
+                found.addAll(resource.inDoubt());
+                unreachable.remove(resource.name());
+            } catch (RuntimeException e) {
+                if (++failures == all.size()) {
+                    throw e;
+                }
+                if (unreachable.add(resource.name())) {
+                    LOG.warn("Could not list the branches in doubt of a resource, resource={}", resource.name(), e);
+                }
+            }
+        }
+        return found.stream()
+                .sorted(Comparator.comparing(PreparedBranch::age).reversed())
+                .map(branch -> new InDoubtBranch(branch.branch(), branch.age(), branch.timeout()))
+                .toList();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.concordat.participant.internal.resource;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.branch.ResourceTag;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Enlists branches of the registered resources in the scope that is bound to the current thread. Thread-safe. */
+public final class ScopeEnlister implements Enlister {
+
+    private final Predicate<String> registered;
+    private final Function<TransactionId, @Nullable String> admission;
+
+    /**
+     * Creates an enlister.
+     *
+     * @param registered whether phase two has a resource of that name
+     * @param admission returns why no branch of the transaction may begin now, or null if one may
+     */
+    public ScopeEnlister(Predicate<String> registered, Function<TransactionId, @Nullable String> admission) {
+        this.registered = registered;
+        this.admission = admission;
+    }
+
+    @Override
+    public Optional<Enlistment> enlist(ParticipantResource resource, String operation) {
+        BranchScope scope = BranchScope.current().orElse(null);
+        if (scope == null) {
+            BranchScope.refuseOnStrayThread();
+            return Optional.empty();
+        }
+        if (scope.isReadOnly()) {
+            throw scope.rejectWrite("it tried to enlist the resource '" + resource.name() + "'", null);
+        }
+        try {
+            admit(scope, resource);
+        } catch (BranchRefusedException refused) {
+            scope.book().refused();
+            scope.book().rolledBack(LocalWorks.of(operation));
+            throw refused;
+        }
+        BranchId branch = scope.book().openLocalIn(ResourceTag.of(resource.name()));
+        return Optional.of(new ScopeEnlistment(scope, branch, LocalWorks.of(operation)));
+    }
+
+    private void admit(BranchScope scope, ParticipantResource resource) {
+        if (!registered.test(resource.name())) {
+            throw new BranchRefusedException(
+                    scope.transaction(),
+                    "the resource '" + resource.name() + "' is not a bean, so its branches could not be finished."
+                            + " Declare it as a bean of type ParticipantResource",
+                    null);
+        }
+        if (scope.timeLeft().isZero()) {
+            throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
+        }
+        String refusal = admission.apply(scope.transaction());
+        if (refusal != null) {
+            throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.concordat.participant.internal.resource;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.LocalWork;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.Optional;
+
+/** Records the result of one resource's branch in the registry of its scope. Not thread-safe. */
+final class ScopeEnlistment implements Enlistment {
+
+    private final BranchScope scope;
+    private final BranchId branch;
+    private final LocalWork work;
+    private boolean ended;
+
+    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work) {
+        this.scope = scope;
+        this.branch = branch;
+        this.work = work;
+    }
+
+    @Override
+    public BranchKey branch() {
+        return new BranchKey(scope.transaction(), branch);
+    }
+
+    @Override
+    public Optional<BranchKey> call() {
+        return scope.book().own().map(own -> new BranchKey(scope.transaction(), own));
+    }
+
+    @Override
+    public Duration timeLeft() {
+        return scope.timeLeft();
+    }
+
+    @Override
+    public void prepared() {
+        end();
+        scope.book().voted(branch, Vote.PREPARED, work, "");
+    }
+
+    @Override
+    public void readOnly() {
+        end();
+        scope.book().voted(branch, Vote.READ_ONLY, work, "");
+    }
+
+    @Override
+    public void rolledBack() {
+        end();
+        scope.book().rolledBack(branch, work);
+    }
+
+    @Override
+    public void close() {
+        if (!ended) {
+            end();
+            scope.book().abandoned(branch, work);
+        }
+    }
+
+    private void end() {
+        if (ended) {
+            throw new IllegalStateException("The result of branch " + branch + " has already been reported");
+        }
+        ended = true;
+    }
+}

@@ -1,0 +1,55 @@
+package dev.concordat.verification.resources;
+
+import java.util.Map;
+import java.util.stream.Collectors;
+import dev.concordat.verification.support.Database;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+import dev.concordat.verification.site.Deployment;
+import dev.concordat.verification.site.Site;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.boot.SpringBootConfiguration;
+
+/** Starts small applications in this JVM, without the bookshop's other libraries. */
+final class Applications {
+
+    private static final String USED =
+            ".*(concordat|\\.jdbc\\.auto|\\.transaction\\.auto|\\.aop\\.|\\.context\\.|\\.jackson\\.|\\.tomcat\\.autoconfigure\\.servlet"
+                    + "|\\.webmvc\\.autoconfigure\\.(Disp|WebMvcAuto|error)|\\.converter\\.|\\.health\\.).*";
+
+    private Applications() {}
+
+    /** The properties of a participant that uses the shared coordinator; without a database if that is null. */
+    static Map<String, String> settings(String participant, @Nullable Database database) {
+        Map<String, String> settings = new LinkedHashMap<>();
+        settings.put("spring.application.name", participant);
+        settings.put("spring.main.web-application-type", "none");
+        settings.put("concordat.coordinator.urls", Site.shared().coordinator().toString());
+        settings.put(
+                "spring.autoconfigure.exclude",
+                ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                        .filter(name -> !name.matches(USED) || (database == null && name.contains(".jdbc.auto")))
+                        .collect(Collectors.joining(",")));
+        if (database != null) {
+            settings.put("spring.datasource.url", database.url());
+            settings.put("spring.datasource.username", database.user());
+            settings.put("spring.datasource.password", database.password());
+        }
+        return settings;
+    }
+
+    static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
+        return new SpringApplicationBuilder(Base.class)
+                .sources(beans)
+                .run(Deployment.arguments(settings).toArray(String[]::new));
+    }
+
+    @EnableAutoConfiguration
+    static class Base {}
+}

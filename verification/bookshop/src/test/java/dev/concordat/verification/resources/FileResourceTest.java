@@ -1,0 +1,30 @@
+package dev.concordat.verification.resources;
+
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.Collections;
+import java.nio.file.Path;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.test.spi.ParticipantResourceContract;
+
+/** Runs the SPI's contract against a resource that uses nothing but the SPI. */
+class FileResourceTest extends ParticipantResourceContract<FileResource> {
+
+    @TempDir
+    Path directory;
+
+    @Override
+    protected FileResource instance(Enlister enlister) {
+        return new FileResource(directory, enlister);
+    }
+
+    @Override
+    protected void work(FileResource resource, String item) {
+        resource.add(item);
+    }
+
+    @Override
+    protected int timesCommitted(String item) {
+        return Collections.frequency(instance((resource, operation) -> Optional.empty()).texts(), item);
+    }
+}
