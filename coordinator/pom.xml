@@ -229,6 +229,7 @@
           <include>deployment.md</include>
           <include>history.md</include>
           <include>limitations.md</include>
+          <include>locks.md</include>
           <include>metrics.md</include>
           <include>operations.md</include>
           <include>performance.md</include>

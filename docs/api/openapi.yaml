@@ -354,6 +354,120 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/locks:
+    get:
+      tags:
+      - Locks
+      summary: "List the locks that are held or waited for, by name"
+      description: limit is 1 to 500 (default 50); after is the value of next from
+        the previous page.
+      operationId: listLocks
+      parameters:
+      - name: limit
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: after
+        in: query
+        required: false
+        schema:
+          type: string
+      responses:
+        "200":
+          description: a page
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LocksView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+  /v1/locks/{name}:
+    get:
+      tags:
+      - Locks
+      summary: Show a lock with its holder and its waiters
+      operationId: getLock
+      parameters:
+      - name: name
+        in: path
+        required: true
+        schema:
+          type: string
+      responses:
+        "200":
+          description: the lock
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LockView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+    put:
+      tags:
+      - Locks
+      summary: Acquire or renew a timed lock
+      description: "The ttl starts at the grant or the renewal. With token, the request\
+        \ only renews."
+      operationId: acquireLock
+      parameters:
+      - name: name
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TimedLockRequest"
+        required: true
+      responses:
+        "200":
+          description: the lock with its fencing token
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LockView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+    delete:
+      tags:
+      - Locks
+      summary: Release a timed lock by its token
+      operationId: releaseLock
+      parameters:
+      - name: name
+        in: path
+        required: true
+        schema:
+          type: string
+      - name: token
+        in: query
+        required: false
+        schema:
+          type: string
+      responses:
+        "204":
+          description: "released, or already free"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/outcomes:
     post:
       tags:
@@ -734,6 +848,40 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/transactions/{id}/locks:
+    put:
+      tags:
+      - Locks
+      summary: Acquire locks until the transaction has finished
+      description: "All or none, re-entrant, in order of arrival. Without wait, the\
+        \ request does not queue. It begins an unknown transaction, even if the locks\
+        \ are held."
+      operationId: acquireTransactionLocks
+      parameters:
+      - name: id
+        in: path
+        required: true
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TransactionLocksRequest"
+        required: true
+      responses:
+        "200":
+          description: the transaction holds all of these locks
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/TransactionLocksView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/transactions/{id}/retry:
     post:
       tags:
@@ -788,6 +936,72 @@ paths:
                 $ref: "#/components/schemas/Problem"
 components:
   schemas:
+    TransactionLocksRequest:
+      type: object
+      properties:
+        names:
+          type: array
+          items:
+            type: string
+        wait:
+          type: string
+          format: duration
+        timeout:
+          type: string
+          format: duration
+        name:
+          type: string
+        participant:
+          type: string
+    LockView:
+      type: object
+      properties:
+        name:
+          type: string
+        holder:
+          type: string
+        transaction:
+          type: string
+        owner:
+          type: string
+        token:
+          type: integer
+          format: int64
+        acquiredAt:
+          type: string
+          format: date-time
+        expiresAt:
+          type: string
+          format: date-time
+        waiters:
+          type: array
+          items:
+            $ref: "#/components/schemas/LockWaiterView"
+    LockWaiterView:
+      type: object
+      properties:
+        holder:
+          type: string
+        transaction:
+          type: string
+        since:
+          type: string
+          format: date-time
+        until:
+          type: string
+          format: date-time
+    TransactionLocksView:
+      type: object
+      properties:
+        transaction:
+          type: string
+        deadline:
+          type: string
+          format: date-time
+        locks:
+          type: array
+          items:
+            $ref: "#/components/schemas/LockView"
     DatabaseRef:
       type: object
       properties:
@@ -829,6 +1043,20 @@ components:
           type: string
         channel:
           type: string
+    TimedLockRequest:
+      type: object
+      properties:
+        holder:
+          type: string
+        ttl:
+          type: string
+          format: duration
+        token:
+          type: integer
+          format: int64
+        wait:
+          type: string
+          format: duration
     MemberRequest:
       type: object
       properties:
@@ -1228,6 +1456,15 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/ParticipantView"
+    LocksView:
+      type: object
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/LockView"
+        next:
+          type: string
     GapView:
       type: object
       properties:
@@ -1326,13 +1563,14 @@ components:
       description: "RFC 9457. The type is /concordat/problems/ and one of invalid-request\
         \ (400), id-from-the-future (400), unauthenticated (401), forbidden (403),\
         \ url-not-allowed (403), foreign-origin (403), not-found (404), transaction-unknown\
-        \ (404), branch-unknown (404), history-off (404), method-not-allowed (405),\
-        \ not-acceptable (406), transaction-aborted (409), transaction-committed (409),\
-        \ transaction-decided (409), branch-conflict (409), membership-conflict (409),\
-        \ database-conflict (409), not-resolvable (409), outcome-forgotten (410),\
-        \ too-large (413), unsupported-media-type (415), foreign-host (421), rate-limited\
-        \ (429), internal-error (500), unavailable (503), overloaded (503), history-unavailable\
-        \ (503), outcome-unknown (504). This node explains it there."
+        \ (404), branch-unknown (404), lock-not-held (404), history-off (404), method-not-allowed\
+        \ (405), not-acceptable (406), transaction-aborted (409), transaction-committed\
+        \ (409), transaction-decided (409), branch-conflict (409), membership-conflict\
+        \ (409), database-conflict (409), not-resolvable (409), lock-held (409), lock-lost\
+        \ (409), outcome-forgotten (410), too-large (413), unsupported-media-type\
+        \ (415), foreign-host (421), rate-limited (429), internal-error (500), unavailable\
+        \ (503), overloaded (503), history-unavailable (503), outcome-unknown (504).\
+        \ This node explains it there."
       properties:
         type:
           type: string

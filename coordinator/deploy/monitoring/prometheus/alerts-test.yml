@@ -232,3 +232,24 @@ tests:
       - eval_time: 2m
         alertname: ConcordatPreparedTransactionOld
         exp_alerts: []
+  - name: ConcordatLockHeldTooLong is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_locks_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '600x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatLockHeldTooLong
+        exp_alerts:
+          - exp_labels: {job: concordat-coordinator, severity: warning}
+            exp_annotations:
+              summary: 'A lock has been held for 10m 0s'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-lock-is-held-too-long
+  - name: ConcordatLockHeldTooLong is silent
+    interval: 5s
+    input_series:
+      - {series: 'concordat_locks_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '60x60'}
+      - {series: 'concordat_locks_timed_oldest_age_seconds{job="concordat-coordinator",instance="n1"}', values: '600x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatLockHeldTooLong
+        exp_alerts: []

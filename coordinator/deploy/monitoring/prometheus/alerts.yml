@@ -76,6 +76,14 @@ groups:
           summary: '{{ $value | humanize }} requests per second are rejected'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#too-much-work
 
+      - alert: ConcordatLockHeldTooLong
+        expr: max by (job) (concordat_locks_oldest_age_seconds) > 120 or max by (job) (concordat_locks_timed_oldest_age_seconds) > 21600
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: 'A lock has been held for {{ $value | humanizeDuration }}'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-lock-is-held-too-long
+
   - name: concordat-services
     rules:
       - alert: ConcordatPreparedSlotsShort

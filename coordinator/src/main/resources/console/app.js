@@ -14,6 +14,7 @@ import inDoubt from './pages/in-doubt.js'
 import transactions from './pages/transactions.js'
 import transaction from './pages/transaction.js'
 import participants from './pages/participants.js'
+import locks from './pages/locks.js'
 import cluster from './pages/cluster.js'
 
 /** A page is a function of its URL that returns `{title, view(), poll?(), every?}`. */
@@ -23,6 +24,7 @@ const PAGES = [
   [/^\/console\/transactions$/, transactions],
   [/^\/console\/transactions\/([^/]+)$/, transaction],
   [/^\/console\/participants$/, participants],
+  [/^\/console\/locks$/, locks],
   [/^\/console\/cluster$/, cluster],
 ]
 

@@ -16,6 +16,7 @@ const WORDS = {
   resolve: deed => html`recorded branch ${deed.branch} of ${transaction(deed.transaction)} as ${deed.outcome}`,
   commit: deed => html`committed ${transaction(deed.transaction)} of another principal`,
   abort: deed => html`aborted ${transaction(deed.transaction)} of another principal`,
+  'release-lock': deed => `released lock ${deed.subject}`,
   backup: () => 'took a backup',
   'hand-over': deed => `let ${deed.subject} lead`,
   'remove-member': deed => `removed ${deed.subject}`,

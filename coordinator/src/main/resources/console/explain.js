@@ -18,6 +18,7 @@ const REASONS = {
   'deadline-passed': 'its deadline passed before a commit was requested',
   requested: 'its initiator requested it',
   'in-doubt-inquiry': 'a participant timed out waiting for the commit',
+  deadlock: 'it was chosen as the victim of a deadlock',
 }
 
 const START = who => `Start ${who}, or fix its network. It then receives the decision automatically, within 30 seconds.`

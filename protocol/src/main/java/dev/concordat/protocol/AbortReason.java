@@ -13,7 +13,9 @@ public enum AbortReason implements WireName {
     /** A caller requested the abort. */
     REQUESTED("requested"),
     /** A participant's timeout expired for a transaction that the coordinator did not know. */
-    IN_DOUBT_INQUIRY("in-doubt-inquiry");
+    IN_DOUBT_INQUIRY("in-doubt-inquiry"),
+    /** The transaction was chosen as the victim of a deadlock. */
+    DEADLOCK("deadlock");
 
     private final String wireName;
 

@@ -127,6 +127,7 @@ public final class Shell {
                 new RetryCommand(),
                 new AbortCommand(),
                 new ResolveCommand(),
+                new LocksCommand(),
                 new ClusterCommand(),
                 new DoctorCommand(),
                 new BackupCommand(),

@@ -9,14 +9,18 @@ import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.GroupCommit;
+import dev.concordat.coordinator.runtime.LockService;
+import dev.concordat.coordinator.runtime.LockWatch;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
 import java.time.InstantSource;
+import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.event.ContextClosedEvent;
 
 /** Wires the runtime components between the API and the log. */
 @Configuration(proxyBeanMethods = false)
@@ -65,6 +69,24 @@ class RuntimeConfiguration {
     @Bean
     AdmissionLimiter workload() {
         return new AdmissionLimiter();
+    }
+
+    @Bean
+    LockWatch lockWatch(ReplicatedLog log, AppliedFeed feed) {
+        LockWatch watch = new LockWatch(log::applied);
+        feed.subscribe(watch);
+        return watch;
+    }
+
+    @Bean
+    ApplicationListener<ContextClosedEvent> endOfLockWaits(LockWatch watch) {
+        return closed -> watch.stop();
+    }
+
+    @Bean
+    LockService lockService(
+            LogAccess log, LockWatch watch, NodeVitals vitals, AdmissionLimiter workload, InstantSource clock) {
+        return new LockService(log, watch, new Admission(MAX_UNFINISHED, vitals, workload), clock);
     }
 
     @Bean

@@ -23,6 +23,7 @@ final class PageController {
         "/console/transactions/{id}",
         "/console/in-doubt",
         "/console/participants",
+        "/console/locks",
         "/console/cluster"
     })
     ResponseEntity<Resource> page() {

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes the abort of overdue transactions, and advances log time on an idle cluster. The entry's timestamp
+ * Proposes the abort of overdue transactions, and advances log time on an idle cluster or when a timed lock is due to end. The entry's timestamp
  * determines whether a deadline has really passed, so an early or duplicate proposal changes nothing.
  */
 final class DeadlineWatch implements AppliedListener {
@@ -68,10 +68,10 @@ final class DeadlineWatch implements AppliedListener {
         if (!leads) {
             return;
         }
-        latest.expiredAt(new LogTime(clock.millis()), MAX_AT_ONCE).stream()
-                .filter(underWay::add)
-                .forEach(this::expire);
-        if (nanos.getAsLong() - lastApplied >= settings.idle().toNanos() && advancing.compareAndSet(false, true)) {
+        LogTime now = new LogTime(clock.millis());
+        latest.expiredAt(now, MAX_AT_ONCE).stream().filter(underWay::add).forEach(this::expire);
+        boolean idle = nanos.getAsLong() - lastApplied >= settings.idle().toNanos();
+        if ((idle || latest.locks().isDue(now)) && advancing.compareAndSet(false, true)) {
             propose(new Command.AdvanceTime(), () -> advancing.set(false));
         }
     }

@@ -4,6 +4,7 @@ import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.Proposer;
+import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Committing;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
@@ -206,7 +207,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     private void tell(DeliveryTerm current, Call call) {
         CoordinatorState state = latest;
         for (Delivery delivery : call.deliveries()) {
+            // The caller of a transaction with locks waits for the log, so that its next request finds them released.
             if (watch.isWatched(delivery.transaction())
+                    && !state.locks().isHolder(delivery.transaction())
                     && state.table().find(delivery.transaction()) instanceof Committing committing
                     && current.isCarriedOut(committing)) {
                 watch.carriedOut(committing, state.now());
@@ -215,7 +218,9 @@ final class Dispatcher implements AppliedListener, AutoCloseable {
     }
 
     private void submit(Term of, DeliveryPlan.Report report) {
-        CompletableFuture<Reply> recorded = isAwaited.getAsBoolean()
+        boolean releasesLocks = report.command() instanceof Command.Acknowledge acknowledge
+                && latest.locks().isHolder(acknowledge.id());
+        CompletableFuture<Reply> recorded = releasesLocks || isAwaited.getAsBoolean()
                 ? proposer.submit(report.command())
                 : proposer.submitWithOthers(report.command());
         var unused = recorded.whenComplete((reply, failure) -> {

@@ -46,12 +46,13 @@ final class CommandDecoder {
                 new Command.RaiseLevel(
                         from.getRaiseLevel().getLevel(), from.getRaiseLevel().getMembersList());
             case RECORD_ACTION -> decode(from.getRecordAction());
+            case LOCKING -> LockCommandCodec.decode(from.getLocking());
             case ADVANCE_TIME -> new Command.AdvanceTime();
             case KIND_NOT_SET -> throw ValueCodec.unknown("kind of a command");
         };
     }
 
-    private static Command decode(CommandRecord.Begin from) {
+    static Command.Begin decode(CommandRecord.Begin from) {
         return new Command.Begin(
                 new TransactionId(from.getTransaction()),
                 from.hasName() ? ValueCodec.once(from.getName()) : null,

@@ -34,12 +34,13 @@ final class CommandEncoder {
             case Command.RaiseLevel it ->
                 to.getRaiseLevelBuilder().setLevel(it.level()).addAllMembers(it.members());
             case Command.RecordAction it -> to.setRecordAction(encode(it));
+            case Command.Locking it -> to.setLocking(LockCommandCodec.encode(it));
             case Command.AdvanceTime it -> to.setAdvanceTime(CommandRecord.AdvanceTime.getDefaultInstance());
         }
         return to.build();
     }
 
-    private static CommandRecord.Begin encode(Command.Begin from) {
+    static CommandRecord.Begin encode(Command.Begin from) {
         CommandRecord.Begin.Builder to = CommandRecord.Begin.newBuilder()
                 .setTransaction(from.id().value())
                 .setTimeout(ValueCodec.encode(from.timeout()));

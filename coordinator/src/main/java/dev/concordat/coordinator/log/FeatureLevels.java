@@ -2,6 +2,7 @@ package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.TraceParent;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Level 1: the base format. Level 2: a branch may be held by one instance. Level 3: transactions have owners and
  * traces, operator actions are entries, the log records unreachable participants, and snapshots contain summaries of
  * finished transactions. Level 4: entries of several nodes may be joined into one. Level 5: instances may poll for
- * their orders and report their databases.
+ * their orders and report their databases. Level 6: locks, and the abort reason {@code deadlock}.
  */
 public final class FeatureLevels {
 
@@ -25,7 +26,8 @@ public final class FeatureLevels {
     private static final int TRACES = 3;
     private static final int JOINT_ENTRIES = 4;
     private static final int POLLING = 5;
-    private static final int NEWEST = 5;
+    private static final int LOCKS = 6;
+    private static final int NEWEST = 6;
 
     private FeatureLevels() {}
 
@@ -55,6 +57,11 @@ public final class FeatureLevels {
     /** Returns the level required to write the caller's name and operator actions. */
     public static int neededByNames() {
         return OWNERS;
+    }
+
+    /** Returns the level required to write operations on locks, and the abort of a deadlock's victim. */
+    public static int neededByLocks() {
+        return LOCKS;
     }
 
     private static int max(int... levels) {
@@ -90,6 +97,7 @@ public final class FeatureLevels {
                         neededBy(decide.trace()));
             case Command.DecideAbort decide ->
                 max(
+                        decide.reason() == AbortReason.DEADLOCK ? LOCKS : FIRST,
                         neededBy(decide.branches()),
                         neededBy(decide.owner()),
                         neededBy(decide.operator()),
@@ -111,6 +119,7 @@ public final class FeatureLevels {
             case Command.AnnounceNode other -> FIRST;
             case Command.ForgetNode other -> FIRST;
             case Command.RaiseLevel other -> FIRST;
+            case Command.Locking locking -> LOCKS;
             case Command.AdvanceTime other -> FIRST;
         };
     }

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.log;
 
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.LockOperation;
 import java.util.List;
 
 /**
@@ -16,7 +17,8 @@ public final class NewWork {
     public static boolean isIn(Command command) {
         return command instanceof Command.Begin
                 || command instanceof Command.Enlist
-                || command instanceof Command.DecideCommit;
+                || command instanceof Command.DecideCommit
+                || (command instanceof Command.Locking locking && locking.operation() instanceof LockOperation.Acquire);
     }
 
     /**

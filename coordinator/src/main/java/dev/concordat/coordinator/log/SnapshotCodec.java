@@ -77,6 +77,7 @@ public final class SnapshotCodec {
             SnapshotRecord.newBuilder().setNode(ValueCodec.encode(node)).build().writeDelimitedTo(checked);
             records++;
         }
+        records += LockTableCodec.write(state.locks(), checked);
         SnapshotTrailer trailer = SnapshotTrailer.newBuilder()
                 .setRecords(records)
                 .setChecksum((int) checked.getChecksum().getValue())
@@ -99,6 +100,7 @@ public final class SnapshotCodec {
             List<Instance> instances = new ArrayList<>();
             Map<ParticipantName, Outage> outages = new TreeMap<>();
             List<ClusterNode> nodes = new ArrayList<>();
+            LockTableCodec locks = new LockTableCodec();
             while (true) {
                 int before = (int) checked.getChecksum().getValue();
                 SnapshotRecord record = next(checked);
@@ -110,14 +112,19 @@ public final class SnapshotCodec {
                         outages.put(
                                 new ParticipantName(record.getOutage().getParticipant()), decode(record.getOutage()));
                     case NODE -> nodes.add(ValueCodec.decode(record.getNode()));
+                    case LOCK_COUNTERS -> locks.add(record.getLockCounters());
+                    case LOCK -> locks.add(record.getLock());
+                    case LOCK_WAITER -> locks.add(record.getLockWaiter());
                     case TRAILER -> {
                         long records = (long) transactions.size()
                                 + summaries.size()
                                 + instances.size()
                                 + outages.size()
-                                + nodes.size();
+                                + nodes.size()
+                                + locks.records();
                         verify(record.getTrailer(), records, before);
-                        return restore(header, transactions, summaries, instances, outages, nodes);
+                        return restore(header, transactions, summaries, instances, outages, nodes)
+                                .withLocks(locks.table());
                     }
                     case HEADER, KIND_NOT_SET -> throw ValueCodec.unknown("record in a snapshot");
                 }

@@ -109,6 +109,7 @@ final class ValueCodec {
             case DEADLINE_PASSED -> AbortReasonRecord.ABORT_REASON_DEADLINE_PASSED;
             case REQUESTED -> AbortReasonRecord.ABORT_REASON_REQUESTED;
             case IN_DOUBT_INQUIRY -> AbortReasonRecord.ABORT_REASON_IN_DOUBT_INQUIRY;
+            case DEADLOCK -> AbortReasonRecord.ABORT_REASON_DEADLOCK;
         };
     }
 
@@ -120,6 +121,7 @@ final class ValueCodec {
             case ABORT_REASON_DEADLINE_PASSED -> AbortReason.DEADLINE_PASSED;
             case ABORT_REASON_REQUESTED -> AbortReason.REQUESTED;
             case ABORT_REASON_IN_DOUBT_INQUIRY -> AbortReason.IN_DOUBT_INQUIRY;
+            case ABORT_REASON_DEADLOCK -> AbortReason.DEADLOCK;
             case ABORT_REASON_UNSPECIFIED, UNRECOGNIZED -> throw unknown("abort reason");
         };
     }

@@ -9,6 +9,8 @@ import dev.concordat.coordinator.transaction.Aborted;
 import dev.concordat.coordinator.transaction.Committed;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
+import dev.concordat.coordinator.transaction.Lock;
+import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.Decision;
@@ -17,6 +19,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.lang.ref.WeakReference;
 import java.time.InstantSource;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +57,7 @@ final class CoordinatorMeters implements AppliedListener {
             aborted.put(reason, counter(Decision.ABORT, reason.wireName()));
         }
         ofTheState();
+        ofLocks();
         ofTheLog(vitals);
         ofDiskAndMemory(vitals);
         feed.subscribe(this);
@@ -70,6 +74,23 @@ final class CoordinatorMeters implements AppliedListener {
                 CoordinatorMetric.UNREACHABLE,
                 () -> log.applied().directory().outages().size());
         gauge(CoordinatorMetric.FEATURE_LEVEL, () -> log.applied().nodes().level());
+    }
+
+    private void ofLocks() {
+        gauge(CoordinatorMetric.LOCKS_HELD, () -> log.applied().locks().locks().size());
+        gauge(
+                CoordinatorMetric.LOCKS_WAITING,
+                () -> log.applied().locks().waiters().size());
+        gauge(CoordinatorMetric.OLDEST_LOCK, () -> oldestLock(LockHolder.Transaction.class));
+        gauge(CoordinatorMetric.OLDEST_TIMED_LOCK, () -> oldestLock(LockHolder.Timed.class));
+    }
+
+    private double oldestLock(Class<? extends LockHolder> kind) {
+        return secondsSince(log.applied().locks().locks().stream()
+                .filter(lock -> kind.isInstance(lock.holder()))
+                .map(Lock::acquiredAt)
+                .min(Comparator.naturalOrder())
+                .orElse(null));
     }
 
     private void ofTheLog(NodeVitals vitals) {

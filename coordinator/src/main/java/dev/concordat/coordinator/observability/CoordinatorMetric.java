@@ -36,6 +36,18 @@ public enum CoordinatorMetric implements MeterDocumentation {
             "concordat.participants.unreachable",
             Meter.Type.GAUGE,
             "Unreachable participants, whose circuit is open; GET /v1/participants lists them"),
+    LOCKS_HELD("concordat.locks.held", Meter.Type.GAUGE, "Transaction locks and timed locks that are held"),
+    LOCKS_WAITING("concordat.locks.waiting", Meter.Type.GAUGE, "Requests that wait for locks"),
+    OLDEST_LOCK(
+            "concordat.locks.oldest.age",
+            Meter.Type.GAUGE,
+            "Seconds since the oldest transaction lock was acquired; 0 if there is none",
+            "seconds"),
+    OLDEST_TIMED_LOCK(
+            "concordat.locks.timed.oldest.age",
+            Meter.Type.GAUGE,
+            "Seconds since the oldest timed lock was acquired; 0 if there is none",
+            "seconds"),
     LOG_APPEND("concordat.log.append", Meter.Type.TIMER, "Time from proposing an entry to applying it on this node"),
     LOG_APPLIED_INDEX("concordat.log.applied.index", Meter.Type.GAUGE, "Last entry applied on this node"),
     LOG_BEHIND(

@@ -97,6 +97,7 @@ final class ParticipantController {
             case Reply.Rejected rejected -> throw Rejections.problem(rejected.rejection());
             case Reply.Accepted other -> throw Rejections.unexpected(other);
             case Reply.Answered other -> throw Rejections.unexpected(other);
+            case Reply.OfLocks other -> throw Rejections.unexpected(other);
             case Reply.Noted other -> throw Rejections.unexpected(other);
         };
     }

@@ -31,6 +31,7 @@ final class Rejections {
             case Reply.Rejected rejected -> throw problem(rejected.rejection());
             case Reply.Answered other -> throw unexpected(other);
             case Reply.Leased other -> throw unexpected(other);
+            case Reply.OfLocks other -> throw unexpected(other);
             case Reply.Noted other -> throw unexpected(other);
         };
     }

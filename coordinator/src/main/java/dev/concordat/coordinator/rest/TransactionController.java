@@ -10,6 +10,7 @@ import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemException;
@@ -27,6 +28,7 @@ import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.net.URI;
 import java.time.Duration;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.ResponseEntity;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -42,7 +44,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Transactions")
 final class TransactionController {
 
-    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+    static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
 
     private final Coordinator coordinator;
     private final Identifiers identifiers;
@@ -141,12 +143,16 @@ final class TransactionController {
         GlobalTransaction decided = Rejections.transaction(reply);
         AbortReason reason = Views.reasonOf(decided);
         if (reason != null) {
-            throw Problem.TRANSACTION_ABORTED
-                    .because(advice(reason))
-                    .of(decided.id())
-                    .withReason(reason);
+            throw aborted(decided, reason);
         }
         return decided;
+    }
+
+    static ProblemException aborted(GlobalTransaction decided, AbortReason reason) {
+        return Problem.TRANSACTION_ABORTED
+                .because(advice(decided, reason))
+                .of(decided.id())
+                .withReason(reason);
     }
 
     @PostMapping("/{id}/abort")
@@ -172,7 +178,7 @@ final class TransactionController {
         return wanted.compareTo(longest) > 0 ? longest : wanted;
     }
 
-    private static String advice(AbortReason reason) {
+    private static String advice(GlobalTransaction aborted, AbortReason reason) {
         String next = "none of its work will take effect; do the work again in a new transaction.";
         return switch (reason) {
             case VOTE_REFUSED -> "A participant refused: " + next;
@@ -181,6 +187,16 @@ final class TransactionController {
             case DEADLINE_PASSED -> "Its deadline had passed: " + next;
             case REQUESTED -> "An abort was requested earlier: " + next;
             case IN_DOUBT_INQUIRY -> "A participant timed out waiting for the commit: " + next;
+            case DEADLOCK -> "It was chosen as the victim of a " + deadlockOf(aborted) + ": " + next;
         };
+    }
+
+    /** Returns the detail of the decision, which starts with the reason and describes the cycle. A summary has none. */
+    private static String deadlockOf(GlobalTransaction aborted) {
+        return aborted.timeline().events().stream()
+                .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
+                .flatMap(event -> Stream.ofNullable(event.detail()))
+                .findFirst()
+                .orElse(AbortReason.DEADLOCK.wireName());
     }
 }

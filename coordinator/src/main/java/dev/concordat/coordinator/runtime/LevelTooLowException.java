@@ -32,7 +32,7 @@ public final class LevelTooLowException extends RuntimeException {
         return needed > nodes.level() ? of("A branch that names its instance", needed, nodes) : null;
     }
 
-    private static LevelTooLowException of(String what, int needed, ClusterNodes nodes) {
+    static LevelTooLowException of(String what, int needed, ClusterNodes nodes) {
         List<ClusterNode> old = nodes.nodes().values().stream()
                 .filter(node -> node.level() < needed)
                 .toList();

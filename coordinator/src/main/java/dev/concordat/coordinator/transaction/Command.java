@@ -210,6 +210,13 @@ public sealed interface Command {
             @Nullable String subject,
             @Nullable String reason) implements Command, OfOperator {}
 
+    /**
+     * An operation on locks.
+     *
+     * @param request a random id that the proposing node chose, by which a duplicate of the command is recognized
+     */
+    record Locking(long request, LockOperation operation) implements Command {}
+
     /** Advances log time on an idle cluster. Carries nothing but the entry's timestamp. */
     record AdvanceTime() implements Command {}
 }

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param table the transactions
  * @param directory the participants' instances
  * @param nodes the coordinator nodes and the active feature level
+ * @param locks the locks and their waiters
  */
 public record CoordinatorState(
         Policy policy,
@@ -28,7 +29,8 @@ public record CoordinatorState(
         LogTime horizon,
         TransactionTable table,
         InstanceDirectory directory,
-        ClusterNodes nodes) {
+        ClusterNodes nodes,
+        LockTable locks) {
 
     public CoordinatorState {
         if (now.isBefore(horizon)) {
@@ -43,10 +45,11 @@ public record CoordinatorState(
                 LogTime.ZERO,
                 TransactionTable.EMPTY,
                 InstanceDirectory.EMPTY,
-                ClusterNodes.NONE);
+                ClusterNodes.NONE,
+                LockTable.UNUSED);
     }
 
-    /** Rebuilds the state from the contents of a snapshot. */
+    /** Rebuilds the state from the contents of a snapshot, except for its {@linkplain #withLocks locks}. */
     public static CoordinatorState restore(
             Policy policy,
             LogTime now,
@@ -66,7 +69,7 @@ public record CoordinatorState(
         for (Map.Entry<ParticipantName, Outage> outage : outages.entrySet()) {
             directory = directory.with(outage.getKey(), outage.getValue());
         }
-        return new CoordinatorState(policy, now, horizon, table, directory, nodes);
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, LockTable.UNUSED);
     }
 
     /**
@@ -78,7 +81,9 @@ public record CoordinatorState(
      */
     public CoordinatorState restoredFromBackup(LogTime lostUntil) {
         LogTime lost = LogTime.max(table.lostUntil(), lostUntil);
-        return new CoordinatorState(policy, now, horizon, table.decidedOnly(lost), directory, nodes.withoutAny());
+        TransactionTable decided = table.decidedOnly(lost);
+        return new CoordinatorState(
+                policy, now, horizon, decided, directory, nodes.withoutAny(), locks.restored(decided));
     }
 
     /** Whether the id counts as forgotten: too old, unknown, and not {@linkplain #isLost lost}. */
@@ -161,19 +166,23 @@ public record CoordinatorState(
 
     private CoordinatorState with(Policy adopted, LogTime reached) {
         LogTime horizonThen = LogTime.max(horizon, reached.minus(adopted.maxLifetime()));
-        return new CoordinatorState(adopted, reached, horizonThen, table, directory, nodes);
+        return new CoordinatorState(adopted, reached, horizonThen, table, directory, nodes, locks);
     }
 
     CoordinatorState withDirectory(InstanceDirectory changed) {
-        return new CoordinatorState(policy, now, horizon, table, changed, nodes);
+        return new CoordinatorState(policy, now, horizon, table, changed, nodes, locks);
     }
 
     CoordinatorState withNodes(ClusterNodes changed) {
-        return new CoordinatorState(policy, now, horizon, table, directory, changed);
+        return new CoordinatorState(policy, now, horizon, table, directory, changed, locks);
+    }
+
+    public CoordinatorState withLocks(LockTable changed) {
+        return new CoordinatorState(policy, now, horizon, table, directory, nodes, changed);
     }
 
     CoordinatorState withTable(TransactionTable changed) {
-        return new CoordinatorState(policy, now, horizon, changed, directory, nodes);
+        return new CoordinatorState(policy, now, horizon, changed, directory, nodes, locks);
     }
 
     @Nullable

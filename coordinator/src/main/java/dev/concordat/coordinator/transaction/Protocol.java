@@ -15,7 +15,8 @@ public final class Protocol {
      * @param stamp the leader's clock when it appended the entry
      */
     public static Transition apply(CoordinatorState before, Command command, LogTime stamp) {
-        return RetentionRules.retain(applied(before.at(stamp), command));
+        CoordinatorState state = LockGrants.expire(before.at(stamp));
+        return LockGrants.follow(command, RetentionRules.retain(applied(state, command)));
     }
 
     private static Transition applied(CoordinatorState state, Command command) {
@@ -39,6 +40,7 @@ public final class Protocol {
             case Command.AnnounceNode announce -> NodeRules.announce(state, announce);
             case Command.ForgetNode forget -> NodeRules.forget(state, forget);
             case Command.RaiseLevel raise -> NodeRules.raise(state, raise);
+            case Command.Locking locking -> LockRules.apply(state, locking);
             case Command.AdvanceTime advance -> state.noted();
         };
     }

@@ -18,6 +18,9 @@ public sealed interface Reply {
     /** A lease was granted or renewed. */
     record Leased(Instance instance) implements Reply {}
 
+    /** The result of an operation on locks. */
+    record OfLocks(LockResult result) implements Reply {}
+
     /** The command was applied and has no result. */
     record Noted() implements Reply {}
 

@@ -29,7 +29,7 @@ public final class ClientConnection {
         return false;
     }
 
-    /** Gives polls access to their connection. */
+    /** Gives polls and requests for locks, which are PUTs, access to their connection. */
     static final class Valve extends ValveBase {
 
         Valve() {
@@ -38,8 +38,9 @@ public final class ClientConnection {
 
         @Override
         public void invoke(Request request, Response response) throws IOException, ServletException {
-            if (request.getCoyoteRequest().requestURI().equals(PollRequest.PATH)) {
-                request.setAttribute(ATTRIBUTE, request.getCoyoteRequest());
+            org.apache.coyote.Request connection = request.getCoyoteRequest();
+            if (connection.requestURI().equals(PollRequest.PATH) || "PUT".equals(request.getMethod())) {
+                request.setAttribute(ATTRIBUTE, connection);
             }
             getNext().invoke(request, response);
         }

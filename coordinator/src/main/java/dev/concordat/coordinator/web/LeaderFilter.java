@@ -53,7 +53,10 @@ final class LeaderFilter extends OncePerRequestFilter {
 
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {
-        return !request.getMethod().equals("POST") || !request.getServletPath().startsWith("/v1/");
+        String path = request.getServletPath();
+        boolean writes =
+                request.getMethod().equals("POST") || (!request.getMethod().equals("GET") && path.contains("/locks"));
+        return !writes || !path.startsWith("/v1/");
     }
 
     @Override

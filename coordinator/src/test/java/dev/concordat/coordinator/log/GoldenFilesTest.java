@@ -336,7 +336,7 @@ class GoldenFilesTest {
         return HexFormat.of().formatHex(bytes);
     }
 
-    private static byte[] golden(String name) throws IOException {
+    static byte[] golden(String name) throws IOException {
         try (InputStream in =
                 Objects.requireNonNull(GoldenFilesTest.class.getResourceAsStream("/golden/" + name), name)) {
             String text = new String(in.readAllBytes(), StandardCharsets.US_ASCII);

@@ -4,12 +4,15 @@ import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.LockHolder;
+import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Policy;
 import dev.concordat.coordinator.transaction.Protocol;
 import dev.concordat.coordinator.transaction.Resolution;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TraceParent;
 import dev.concordat.protocol.TransactionId;
@@ -24,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class Samples {
 
     /** The number of command kinds that {@link #command} generates. A test compares it with the sealed interface. */
-    static final int KINDS = 20;
+    static final int KINDS = 21;
 
     private static final long NOW = System.currentTimeMillis();
 
@@ -80,6 +83,7 @@ public final class Samples {
             case 17 -> new Command.RaiseLevel(random.nextInt(FeatureLevels.supported() + 1), List.of("n1", "n2"));
             case 18 -> new Command.ReportReach(participant(random), text(random));
             case 19 -> new Command.RecordAction("alice", "snapshot", text(random), text(random));
+            case 20 -> new Command.Locking(random.nextLong(), lockOperation(random, id));
             default -> throw new IllegalArgumentException("kinds are 0 to " + (KINDS - 1));
         };
     }
@@ -92,6 +96,22 @@ public final class Samples {
                     .state();
         }
         return state;
+    }
+
+    private static LockOperation lockOperation(RandomGenerator random, TransactionId id) {
+        LockName name = new LockName("lock " + random.nextInt(3));
+        LockHolder.Timed holder = new LockHolder.Timed("h" + random.nextInt(2), random.nextBoolean() ? "" : "shop");
+        return switch (random.nextInt(5)) {
+            case 0 ->
+                new LockOperation.AcquireForTransaction(
+                        new Command.Begin(id, text(random), ttl(random), owner(random)),
+                        List.of(name, new LockName("ü")),
+                        ttl(random));
+            case 1 -> new LockOperation.AcquireTimed(name, holder, ttl(random), ttl(random));
+            case 2 -> new LockOperation.Renew(name, holder, random.nextLong(5), ttl(random));
+            case 3 -> new LockOperation.Release(name, random.nextLong(5), holder.owner(), owner(random));
+            default -> new LockOperation.StopWaiting();
+        };
     }
 
     private static BranchSpec branch(RandomGenerator random) {

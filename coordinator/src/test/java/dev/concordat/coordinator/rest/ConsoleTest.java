@@ -13,6 +13,10 @@ import com.microsoft.playwright.assertions.LocatorAssertions.IsAttachedOptions;
 import com.microsoft.playwright.options.AriaRole;
 import com.microsoft.playwright.options.ColorScheme;
 import dev.concordat.coordinator.rest.ConsoleBrowser.View;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,6 +69,8 @@ class ConsoleTest {
         call("PUT", "/v1/participants/ledger/instances/l1", "{\"url\":\"" + ledger.url() + "\",\"ttl\":\"PT5M\"}");
         closing = commit("monthly closing", "ledger");
         commit(HOSTILE, "bank-b");
+        call("PUT", "/v1/locks/" + "report".repeat(20), "{\"holder\":\"job-7\",\"ttl\":\"1h\"}");
+        call("PUT", "/v1/transactions/" + node.newId() + "/locks", "{\"names\":[\"customer:7\"],\"timeout\":\"1h\"}");
     }
 
     @AfterAll
@@ -98,6 +104,7 @@ class ConsoleTest {
 
     static {
         WAY.put("Participants", "Participants");
+        WAY.put("Locks", "Locks");
         WAY.put("Cluster", "Cluster");
         WAY.put("In doubt", "In doubt");
         WAY.put("monthly closing", "monthly closing");
@@ -165,6 +172,24 @@ class ConsoleTest {
 
             call("POST", "/v1/transactions/" + id + "/abort", "{}");
             assertThat(page.locator("main")).not().containsText("abort " + id);
+        }
+    }
+
+    @Test
+    void locksPageShowsHoldersAndWaiters() {
+        TransactionId waiter = node.newId();
+        var unused = node.log()
+                .append(List.of(new Command.Locking(
+                        1,
+                        new LockOperation.AcquireForTransaction(
+                                new Command.Begin(waiter, null, Duration.ofHours(1)),
+                                List.of(new LockName("customer:7")),
+                                Duration.ofHours(1)))));
+        try (View view = browser.open(VIEWER, device("desk"))) {
+            view.page().navigate(node.base() + "/console/locks");
+
+            assertThat(view.page().locator("td[data-label=Holder]").last()).containsText("job-7");
+            assertThat(view.page().locator("td[data-label=Waiters]").first()).containsText(waiter.value());
         }
     }
 

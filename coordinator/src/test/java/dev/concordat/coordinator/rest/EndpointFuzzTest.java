@@ -158,7 +158,8 @@ class EndpointFuzzTest {
             statuses.merge(answer.status(), 1, Integer::sum);
             try {
                 check(answer, isHead(request));
-                if (answer.status() >= 400 && !answer.body().contains("transaction-aborted\"")) {
+                // A request for locks begins its transaction even if they are held.
+                if (answer.status() >= 400 && !answer.body().matches("(?s).*(transaction-aborted|lock-held)\".*")) {
                     checkNothingStored(before, node.log().applied());
                 }
             } catch (AssertionError | RuntimeException failure) {

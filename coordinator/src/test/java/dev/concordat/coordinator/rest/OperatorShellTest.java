@@ -6,6 +6,10 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.log.BackupCodec;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.LockHolder;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -121,6 +125,25 @@ class OperatorShellTest {
         public void close() {
             server.stop(0);
         }
+    }
+
+    @Test
+    void locksShowsHoldersAndWaiters() throws Exception {
+        assertThat(run("locks").out()).isEqualTo("No lock is held.\n");
+        node.put("/v1/locks/report", "{\"holder\":\"job-7\",\"ttl\":\"10m\"}");
+        node.log()
+                .append(List.of(new Command.Locking(
+                        1,
+                        new LockOperation.AcquireTimed(
+                                new LockName("report"),
+                                new LockHolder.Timed("job-8", ""),
+                                Duration.ofMinutes(1),
+                                Duration.ofMinutes(5)))))
+                .get();
+
+        assertThat(run("locks").out()).containsPattern("report +held +job-7 +- +1 .*min\n +waiting +job-8 .*min\n");
+        assertThat(run("locks", "--after=report", "--json").json().path("items"))
+                .isEmpty();
     }
 
     private static void awaitState(String transaction, String state) {

@@ -33,6 +33,7 @@ public record ServedAnswer(int status, String type, String phase, String reason,
             case Reply.Rejected rejected -> throw Rejections.problem(rejected.rejection());
             case Reply.Answered ignored -> null;
             case Reply.Leased ignored -> null;
+            case Reply.OfLocks ignored -> null;
             case Reply.Noted ignored -> null;
         });
     }

@@ -13,17 +13,22 @@ public interface Core {
     /** Returns the state after a restart from its snapshot. */
     default CoordinatorState restarted(CoordinatorState state) {
         return CoordinatorState.restore(
-                state.policy(),
-                state.now(),
-                state.horizon(),
-                state.table().lostUntil(),
-                state.nodes(),
-                state.table().byId().values(),
-                state.table().summaries().blocks(),
-                state.directory().instances().values().stream()
-                        .flatMap(known -> known.values().stream())
-                        .toList(),
-                state.directory().outages());
+                        state.policy(),
+                        state.now(),
+                        state.horizon(),
+                        state.table().lostUntil(),
+                        state.nodes(),
+                        state.table().byId().values(),
+                        state.table().summaries().blocks(),
+                        state.directory().instances().values().stream()
+                                .flatMap(known -> known.values().stream())
+                                .toList(),
+                        state.directory().outages())
+                .withLocks(LockTable.of(
+                        state.locks().locks(),
+                        state.locks().waiters(),
+                        state.locks().counters(),
+                        state.locks().recent()));
     }
 
     /** Returns the state of a cluster restored from a backup. */

@@ -90,7 +90,13 @@ public enum Mutant implements Core {
             LogTime horizon = next.now().minus(next.policy().maxLifetime());
             return new Transition(
                     new CoordinatorState(
-                            next.policy(), next.now(), horizon, next.table(), next.directory(), next.nodes()),
+                            next.policy(),
+                            next.now(),
+                            horizon,
+                            next.table(),
+                            next.directory(),
+                            next.nodes(),
+                            next.locks()),
                     step.reply(),
                     step.effects());
         }
@@ -217,7 +223,13 @@ public enum Mutant implements Core {
                     table.lostUntil());
             return new Transition(
                     new CoordinatorState(
-                            next.policy(), next.now(), next.horizon(), without, next.directory(), next.nodes()),
+                            next.policy(),
+                            next.now(),
+                            next.horizon(),
+                            without,
+                            next.directory(),
+                            next.nodes(),
+                            next.locks()),
                     step.reply(),
                     step.effects());
         }
@@ -270,7 +282,8 @@ public enum Mutant implements Core {
                     LogTime.ZERO,
                     restarted.table(),
                     restarted.directory(),
-                    restarted.nodes());
+                    restarted.nodes(),
+                    restarted.locks());
         }
     },
     RESTORES_WITHOUT_THE_LOST_TIME {
@@ -324,7 +337,8 @@ public enum Mutant implements Core {
                 without.horizon(),
                 without.table().put(transaction),
                 without.directory(),
-                without.nodes());
+                without.nodes(),
+                without.locks());
     }
 
     private static CoordinatorState without(CoordinatorState state, TransactionId id) {
@@ -334,7 +348,8 @@ public enum Mutant implements Core {
                 state.horizon(),
                 state.table().without(id),
                 state.directory(),
-                state.nodes());
+                state.nodes(),
+                state.locks());
     }
 
     /** Replaces the summaries that this step created with altered ones. */

@@ -167,6 +167,7 @@ public final class Oracle {
             }
             case Reply.Answered ignored -> {}
             case Reply.Leased ignored -> {}
+            case Reply.OfLocks ignored -> {}
             case Reply.Noted ignored -> {}
         }
     }

@@ -13,10 +13,12 @@ import static dev.concordat.coordinator.transaction.Given.readOnly;
 import static dev.concordat.coordinator.transaction.Given.silent;
 
 import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 
@@ -88,6 +90,14 @@ final class Situations {
         commands.put("ReportFailure", Given.failure("1"));
         commands.put("Retry", Given.retry());
         commands.put("Resolve", Given.resolve("1"));
+        commands.put(
+                "Locking: a free lock",
+                new Command.Locking(
+                        1,
+                        new LockOperation.AcquireForTransaction(
+                                new Command.Begin(ID, null, Given.TIMEOUT),
+                                List.of(new LockName("a")),
+                                Duration.ZERO)));
         commands.put("Register", new Command.Register(BANK, "a", "http://localhost:1", Duration.ofSeconds(15)));
         commands.put("Deregister", new Command.Deregister(BANK, "a"));
         commands.put("ReportReach", new Command.ReportReach(BANK, "connection refused"));
@@ -132,6 +142,9 @@ final class Situations {
                         : "→ " + phase;
             }
             case Reply.Leased leased -> "leased";
+            case Reply.OfLocks locks ->
+                (Objects.equals(after, known) ? "" : "→ " + phase + ", ")
+                        + locks.result().getClass().getSimpleName().toLowerCase(Locale.ROOT);
             case Reply.Noted noted -> "noted";
         };
     }

@@ -5,6 +5,7 @@ import dev.concordat.coordinator.runtime.LevelTooLowException;
 import dev.concordat.coordinator.runtime.NoRoomException;
 import dev.concordat.coordinator.runtime.OverloadedException;
 import dev.concordat.coordinator.runtime.RestoredException;
+import dev.concordat.coordinator.runtime.ShuttingDownException;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -76,6 +77,9 @@ public final class ProblemAdvice {
                                 + " another.");
             case RestoredException restored ->
                 Problem.UNAVAILABLE.because("Nothing was begun: " + restored.getMessage() + ". Retry after that time.");
+            case ShuttingDownException stopping ->
+                Problem.UNAVAILABLE.because(
+                        "No lock was acquired, because this node is shutting down: retry on another node.");
             case LevelTooLowException low ->
                 Problem.UNAVAILABLE.because(low.getMessage() + " Nothing was decided by this call.");
             case NoRoomException full ->

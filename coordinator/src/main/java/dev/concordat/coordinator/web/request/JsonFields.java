@@ -87,6 +87,34 @@ public final class JsonFields {
         return value.intValue();
     }
 
+    public @Nullable Long optionalPositive(String field) {
+        JsonNode value = find(field);
+        if (value == null) {
+            return null;
+        }
+        if (!value.isIntegralNumber() || !value.canConvertToLong() || value.longValue() < 1) {
+            throw invalid(field, "must be a positive whole number");
+        }
+        return value.longValue();
+    }
+
+    /** Reads an array of strings, and parses each as {@link #value} does. */
+    public <T> List<T> values(String field, Function<String, T> parser) {
+        JsonNode value = required(field, find(field));
+        if (!value.isArray()) {
+            throw invalid(field, "must be an array of strings");
+        }
+        List<T> items = new ArrayList<>();
+        for (JsonNode item : value) {
+            String itemField = field + "[" + items.size() + "]";
+            if (!item.isString()) {
+                throw invalid(itemField, "must be a string");
+            }
+            items.add(parsed(itemField, item.stringValue(), parser));
+        }
+        return items;
+    }
+
     public @Nullable Boolean optionalFlag(String field) {
         JsonNode value = find(field);
         if (value == null) {

@@ -1,0 +1,76 @@
+package dev.concordat.coordinator.cli;
+
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.Answer;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
+
+/** Lists one page of locks with their holders and waiters. */
+@Command(name = "locks", description = "list the locks that are held, with their holders and waiters")
+final class LocksCommand implements ShellCommand {
+
+    private static final int PAGE = 500;
+
+    @Option(names = "--after", paramLabel = "NAME", description = "the page after this lock")
+    private @Nullable String after;
+
+    @Override
+    public Verdict run(Session session) {
+        String query = after == null ? "" : "&after=" + URLEncoder.encode(after, StandardCharsets.UTF_8);
+        Answer page = session.coordinators().get("v1/locks?limit=" + PAGE + query, "items");
+        if (page.isProblem()) {
+            throw page.failure();
+        }
+        session.print(page.body(), () -> text(page.body(), session));
+        return Verdict.CLEAN;
+    }
+
+    private static String text(JsonNode page, Session session) {
+        if (page.path("items").isEmpty()) {
+            return "No lock is held.\n";
+        }
+        Instant now = session.now();
+        Table table = new Table("lock", "state", "holder or transaction", "owner", ">token", ">for", ">ends in");
+        for (JsonNode lock : page.path("items")) {
+            table.row(
+                    lock.path("name").asString(""),
+                    lock.has("token") ? "held" : "reserved",
+                    party(lock),
+                    lock.path("owner").asString("-"),
+                    lock.has("token") ? lock.path("token").asLong() : "-",
+                    lock.has("acquiredAt") ? Ages.since(instant(lock, "acquiredAt"), now) : "-",
+                    lock.has("expiresAt") ? Ages.since(now, instant(lock, "expiresAt")) : "-");
+            for (JsonNode waiter : lock.path("waiters")) {
+                table.row(
+                        "",
+                        "waiting",
+                        party(waiter),
+                        "",
+                        "",
+                        Ages.since(instant(waiter, "since"), now),
+                        Ages.since(now, instant(waiter, "until")));
+            }
+        }
+        String next = page.path("next").asString("");
+        return table
+                + (next.isEmpty()
+                        ? ""
+                        : Next.texts(
+                                List.of(Next.of("There are more locks.", "locks", "--after=" + next)),
+                                session.invocation()));
+    }
+
+    private static String party(JsonNode view) {
+        return view.path("holder").asString(view.path("transaction").asString("-"));
+    }
+
+    private static Instant instant(JsonNode view, String field) {
+        return Instant.parse(view.path(field).asString());
+    }
+}

@@ -1,0 +1,196 @@
+package dev.concordat.coordinator.rest;
+
+import dev.concordat.coordinator.runtime.LockService;
+import dev.concordat.coordinator.security.AllowedTo;
+import dev.concordat.coordinator.security.Caller;
+import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Header;
+import dev.concordat.coordinator.transaction.Lock;
+import dev.concordat.coordinator.transaction.LockHolder;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.web.ClientConnection;
+import dev.concordat.coordinator.web.auth.Callers;
+import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.coordinator.web.request.Identifiers;
+import dev.concordat.coordinator.web.request.Parameters;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.LockView;
+import dev.concordat.protocol.LocksView;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TimedLockRequest;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.TransactionLocksView;
+import io.swagger.v3.oas.annotations.Operation;
+import io.swagger.v3.oas.annotations.responses.ApiResponse;
+import io.swagger.v3.oas.annotations.tags.Tag;
+import jakarta.servlet.http.HttpServletRequest;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.bind.annotation.DeleteMapping;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PutMapping;
+import org.springframework.web.bind.annotation.RequestBody;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.ResponseStatus;
+import org.springframework.web.bind.annotation.RestController;
+
+/** Acquires, renews, releases and shows locks. */
+@RestController
+@Tag(name = "Locks")
+final class LockController {
+
+    private static final int DEFAULT_PAGE = 50;
+    private static final int MAX_PAGE = 500;
+
+    private final LockService locks;
+    private final Identifiers identifiers;
+
+    LockController(LockService locks, Identifiers identifiers) {
+        this.locks = locks;
+        this.identifiers = identifiers;
+    }
+
+    @PutMapping("/v1/transactions/{id}/locks")
+    @AllowedTo({Role.CLIENT, Role.PARTICIPANT})
+    @Operation(
+            operationId = "acquireTransactionLocks",
+            summary = "Acquire locks until the transaction has finished",
+            description = "All or none, re-entrant, in order of arrival. Without wait, the request does not queue. It"
+                    + " begins an unknown transaction, even if the locks are held.")
+    @ApiResponse(responseCode = "200", description = "the transaction holds all of these locks")
+    TransactionLocksView acquireForTransaction(
+            @PathVariable String id, @RequestBody TransactionLocksRequest request, HttpServletRequest http) {
+        TransactionId transaction = identifiers.transaction(id);
+        Duration timeout = Objects.requireNonNullElse(request.timeout(), TransactionController.DEFAULT_TIMEOUT);
+        Command.Begin begin =
+                new Command.Begin(transaction, request.name(), timeout, ownerOf(request, transaction, http));
+        List<LockName> names = request.names().stream().map(LockName::new).toList();
+        Reply reply = locks.acquire(
+                new LockOperation.AcquireForTransaction(begin, names, orZero(request.maxWait())),
+                () -> ClientConnection.isClosed(http));
+        LockViews views = views(http);
+        List<LockView> granted =
+                LockProblems.accepted(reply, views).stream().map(views::granted).toList();
+        GlobalTransaction known = views.state().table().find(transaction);
+        LogTime deadline = known == null ? null : known.header().deadline();
+        return new TransactionLocksView(
+                transaction.value(),
+                Objects.requireNonNullElse(deadline, views.state().now()).instant(),
+                granted);
+    }
+
+    /**
+     * Returns null for a callee, and for an operator acting on a known transaction. Like an enlistment by a participant,
+     * their requests neither check nor set the owner.
+     */
+    private @Nullable String ownerOf(TransactionLocksRequest request, TransactionId id, HttpServletRequest http) {
+        Caller caller = Callers.of(http);
+        if (request.participant() != null) {
+            Requesters.participant(http, new ParticipantName(request.participant()));
+            return null;
+        }
+        boolean exempt = !caller.hasAny(Role.CLIENT)
+                || (caller.isOperator() && locks.applied().table().find(id) != null);
+        return exempt ? null : principal(http);
+    }
+
+    @PutMapping("/v1/locks/{name}")
+    @AllowedTo({Role.CLIENT, Role.PARTICIPANT})
+    @Operation(
+            operationId = "acquireLock",
+            summary = "Acquire or renew a timed lock",
+            description = "The ttl starts at the grant or the renewal. With token, the request only renews.")
+    @ApiResponse(responseCode = "200", description = "the lock with its fencing token")
+    LockView acquire(@PathVariable String name, @RequestBody TimedLockRequest request, HttpServletRequest http) {
+        LockName lock = lockName(name);
+        LockHolder.Timed holder = new LockHolder.Timed(request.holder(), principal(http));
+        Reply reply = request.token() == null
+                ? locks.acquire(
+                        new LockOperation.AcquireTimed(lock, holder, request.ttl(), orZero(request.maxWait())),
+                        () -> ClientConnection.isClosed(http))
+                : locks.apply(new LockOperation.Renew(lock, holder, request.token(), request.ttl()));
+        LockViews views = views(http);
+        return views.granted(LockProblems.accepted(reply, views).getFirst());
+    }
+
+    @DeleteMapping("/v1/locks/{name}")
+    @ResponseStatus(HttpStatus.NO_CONTENT)
+    @AllowedTo({Role.CLIENT, Role.PARTICIPANT})
+    @Operation(operationId = "releaseLock", summary = "Release a timed lock by its token")
+    @ApiResponse(responseCode = "204", description = "released, or already free")
+    void release(@PathVariable String name, @RequestParam @Nullable String token, HttpServletRequest http) {
+        LockName lock = lockName(name);
+        long current =
+                Identifiers.valid("the query parameter token", token == null ? "" : token, LockController::token);
+        Reply reply = locks.apply(new LockOperation.Release(
+                lock, current, principal(http), Requesters.of(http).operator()));
+        LockProblems.accepted(reply, views(http));
+    }
+
+    @GetMapping("/v1/locks/{name}")
+    @AllowedTo({Role.CLIENT, Role.PARTICIPANT, Role.VIEWER})
+    @Operation(operationId = "getLock", summary = "Show a lock with its holder and its waiters")
+    @ApiResponse(responseCode = "200", description = "the lock")
+    LockView get(@PathVariable String name, HttpServletRequest http) {
+        LockName wanted = lockName(name);
+        LockViews views = new LockViews(locks.read(), Callers.of(http));
+        Lock lock = views.state().locks().find(wanted);
+        if (lock == null) {
+            throw Problem.LOCK_NOT_HELD.because("Lock '" + wanted + "' has no holder.");
+        }
+        if (!views.mayRead(lock.holder())) {
+            throw LockProblems.ofAnother(wanted);
+        }
+        return views.withWaiters(wanted);
+    }
+
+    @GetMapping("/v1/locks")
+    @AllowedTo(Role.VIEWER)
+    @Operation(
+            operationId = "listLocks",
+            summary = "List the locks that are held or waited for, by name",
+            description = "limit is 1 to 500 (default 50); after is the value of next from the previous page.")
+    @ApiResponse(responseCode = "200", description = "a page")
+    LocksView list(
+            @RequestParam @Nullable String limit, @RequestParam @Nullable String after, HttpServletRequest http) {
+        int size = Parameters.limit(limit, DEFAULT_PAGE, MAX_PAGE);
+        LockName last = Parameters.parsed("after", after, LockName::new);
+        LockViews views = new LockViews(locks.read(), Callers.of(http));
+        List<LockName> names = views.state().locks().names(last, size + 1);
+        return new LocksView(
+                names.stream().limit(size).map(views::withWaiters).toList(),
+                names.size() > size ? names.get(size - 1).value() : null);
+    }
+
+    private LockViews views(HttpServletRequest http) {
+        return new LockViews(locks.applied(), Callers.of(http));
+    }
+
+    private static String principal(HttpServletRequest http) {
+        return Objects.requireNonNullElse(Callers.of(http).principal(), Header.NO_NAME);
+    }
+
+    private static LockName lockName(String text) {
+        return Identifiers.valid("the lock name in the path", text, LockName::new);
+    }
+
+    private static long token(String text) {
+        if (!text.matches("[0-9]{1,18}")) {
+            throw new IllegalArgumentException("send the token that the acquisition returned");
+        }
+        return Long.parseLong(text);
+    }
+
+    private static Duration orZero(@Nullable Duration wait) {
+        return wait == null ? Duration.ZERO : wait;
+    }
+}

@@ -1,0 +1,147 @@
+package dev.concordat.coordinator.runtime;
+
+import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.transaction.Active;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.LockHolder;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.coordinator.transaction.LockResult;
+import dev.concordat.coordinator.transaction.LockRules;
+import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.Reply;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
+
+/**
+ * The lock operations of a node. Any node serves them, because holders and waiters are in the replicated state. Methods
+ * block and fail like those of {@link Coordinator}, and throw {@link LevelTooLowException} until every node supports
+ * locks. Thread-safe.
+ */
+public final class LockService {
+
+    /** How often a waiting request checks that its client is still connected. */
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    private final LogAccess log;
+    private final LockWatch watch;
+    private final Admission admission;
+    private final InstantSource clock;
+
+    public LockService(LogAccess log, LockWatch watch, Admission admission, InstantSource clock) {
+        this.log = log;
+        this.watch = watch;
+        this.admission = admission;
+        this.clock = clock;
+    }
+
+    /**
+     * Acquires locks, and waits for them for as long as the request allows.
+     *
+     * @param isAbandoned whether the client has gone, so that the request should leave the queue
+     * @return any reply but {@link LockResult.Queued}
+     */
+    public Reply acquire(LockOperation.Acquire acquire, BooleanSupplier isAbandoned) {
+        long end = System.nanoTime() + acquire.maxWait().toNanos();
+        if (acquire.holder() instanceof LockHolder.Transaction holder) {
+            admission.admit(holder.id(), log.applied());
+        }
+        long request = ThreadLocalRandom.current().nextLong();
+        Reply reply = apply(request, acquire);
+        if (!(reply instanceof Reply.OfLocks result && result.result() instanceof LockResult.Queued)) {
+            return reply;
+        }
+        try {
+            return afterWaiting(request, acquire, end, isAbandoned);
+        } catch (UnavailableException | OverloadedException | NoRoomException e) {
+            throw new IndeterminateException("the request for locks may still be granted", e);
+        }
+    }
+
+    private Reply afterWaiting(long request, LockOperation.Acquire acquire, long end, BooleanSupplier isAbandoned) {
+        boolean stopped = !await(request, end, isAbandoned);
+        if (stopped) {
+            log.apply(new Command.Locking(request, new LockOperation.StopWaiting()));
+        }
+        endOverdue(acquire);
+        Reply reply = LockRules.standing(log.applied(), request, acquire);
+        if (stopped
+                && watch.isStopping()
+                && reply instanceof Reply.OfLocks result
+                && result.result() instanceof LockResult.Held) {
+            throw new ShuttingDownException();
+        }
+        return reply;
+    }
+
+    /** Returns whether the request has left the queue. */
+    private boolean await(long request, long end, BooleanSupplier isAbandoned) {
+        try {
+            for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+                if (watch.await(request, Duration.ofNanos(Math.min(left, CHECK_INTERVAL.toNanos())))) {
+                    return true;
+                }
+                if (watch.isStopping() || isAbandoned.getAsBoolean()) {
+                    return false;
+                }
+            }
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IndeterminateException("interrupted while waiting for a lock", e);
+        }
+    }
+
+    /**
+     * Brings the state up to date if the wait has outlasted the transaction's deadline, or this node was paused beyond
+     * the end of the lock that it was granted.
+     */
+    private void endOverdue(LockOperation.Acquire acquire) {
+        CoordinatorState state = log.applied();
+        LogTime now = LogTime.max(state.now(), new LogTime(clock.millis()));
+        if (acquire.holder() instanceof LockHolder.Transaction holder) {
+            if (state.table().find(holder.id()) instanceof Active active && !now.isBefore(active.deadline())) {
+                log.apply(new Command.AbortIfExpired(holder.id()));
+            }
+        } else if (state.locks().isDue(now)) {
+            log.apply(new Command.AdvanceTime());
+        }
+    }
+
+    /** Renews or releases a timed lock. */
+    public Reply apply(LockOperation operation) {
+        return apply(ThreadLocalRandom.current().nextLong(), operation);
+    }
+
+    private Reply apply(long request, LockOperation operation) {
+        int needed = FeatureLevels.neededByLocks();
+        // A node that is catching up must not be mistaken for an old version, so the read comes before the rejection.
+        if (log.applied().nodes().level() < needed
+                && log.read().nodes().level() < needed
+                && !LevelWait.reaches(needed, () -> log.applied().nodes())) {
+            throw LevelTooLowException.of("A lock", needed, log.applied().nodes());
+        }
+        return log.apply(new Command.Locking(request, operation));
+    }
+
+    /** Performs a linearizable read, after advancing log time if a lock or a wait is due to end. */
+    public CoordinatorState read() {
+        CoordinatorState state = log.read();
+        if (!state.locks().isDue(new LogTime(clock.millis()))) {
+            return state;
+        }
+        try {
+            log.apply(new Command.AdvanceTime());
+        } catch (IndeterminateException e) {
+            throw new UnavailableException("could not bring log time up to date", e);
+        }
+        return log.applied();
+    }
+
+    /** Returns the state applied on this node, which is at least as recent as every reply that it has returned. */
+    public CoordinatorState applied() {
+        return log.applied();
+    }
+}

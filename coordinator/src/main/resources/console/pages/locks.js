@@ -1,0 +1,52 @@
+/** The locks page: each lock with its holder and its waiters, in order of arrival. */
+
+import * as api from '../api.js'
+import { html, nothing } from '../lit.js'
+import { local, since } from '../format.js'
+import { empty, failure, loading, table, transactionLink } from '../ui.js'
+
+const party = one => (one.transaction ? transactionLink(one.transaction) : html`<code>${one.holder}</code>`)
+
+function holder(lock) {
+  if (!lock.token) {
+    return html`<span class="muted">reserved for its waiters</span>`
+  }
+  return html`${party(lock)} <span class="muted">for ${since(lock.acquiredAt)}${lock.owner ? `, owned by ${lock.owner}` : ''}</span>`
+}
+
+const waiter = one => html`<li>${party(one)} <span class="muted">for ${since(one.since)}</span></li>`
+
+const COLUMNS = [
+  { title: 'Lock', cell: lock => html`<code>${lock.name}</code>` },
+  { title: 'Holder', cell: holder },
+  { title: 'Token', kind: 'number', cell: lock => lock.token ?? '' },
+  { title: 'Ends', cell: lock => (lock.expiresAt ? local(lock.expiresAt) : lock.transaction ? 'with its transaction' : '') },
+  { title: 'Waiters', cell: lock => (lock.waiters.length ? html`<ul class="plainlist">${lock.waiters.map(waiter)}</ul>` : html`<span class="muted">none</span>`) },
+]
+
+const list = page => (page.items.length
+  ? html`${table('Locks', COLUMNS, page.items, lock => lock.name)}
+    ${page.next ? html`<p><a href=${api.query('/console/locks', { after: page.next })}>More locks</a></p>` : nothing}`
+  : empty('No lock is held', 'A lock appears here while a transaction or a job holds it.'))
+
+export default ({ paint, query }) => {
+  let page = null
+  let problem = null
+  return {
+    title: () => 'Locks',
+    async poll() {
+      try {
+        page = await api.locks(query.get('after'))
+        problem = null
+      } catch (failed) {
+        problem = failed
+      }
+      paint()
+    },
+    view: () => html`
+      <h1>Locks</h1>
+      <p class="lead">Transaction locks and timed locks. Waiters are granted in order of arrival.</p>
+      ${problem ? failure(problem) : nothing}
+      ${page ? list(page) : problem ? nothing : loading()}`,
+  }
+}
