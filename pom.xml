@@ -52,9 +52,14 @@
          state. Maven's own JVM scans the classes to distribute them, so this works only for modules compiled for Java
          17. -->
     <it.forks>1</it.forks>
-    <!-- Integration tests with this tag run only in the profile of the same name; empty to exclude none. -->
-    <it.excluded>long</it.excluded>
+    <!-- The JUnit tags that this build leaves out; see the profiles of the same names. -->
+    <tags.excluded>long,exhaustive</tags.excluded>
+    <it.excluded>${tags.excluded}</it.excluded>
+    <unit.excluded>${tags.excluded}</unit.excluded>
     <it.groups></it.groups>
+    <simulation.seeds>200</simulation.seeds>
+    <!-- Profiles that are run with -q set this to initialize, which prints each module's name. -->
+    <progress.phase>none</progress.phase>
     <unit.forks>1</unit.forks>
     <!-- How long the coordinators are unreachable in ComingBackIT. -->
     <away.millis>2000</away.millis>
@@ -91,9 +96,8 @@
     <wiremock.version>3.13.2</wiremock.version>
 
     <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone.checks>
-    <!-- By default, test code gets only the error-level checks, because the others take three times as long as
-         compiling it. CI enables all of them with -Derror-prone.of.tests= -->
-    <error-prone.of.tests>-XepDisableAllWarnings -Xep:NullAway:OFF</error-prone.of.tests>
+    <!-- Checking test code takes three times as long as compiling it, so only CI does: -Derror-prone.of.tests= -->
+    <error-prone.of.tests>-XepDisableAllChecks -Xep:NullAway:OFF</error-prone.of.tests>
 
     <spring-boot.run.skip>true</spring-boot.run.skip>
   </properties>
@@ -375,6 +379,10 @@
           <configuration>
             <argLine>-XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${unit.jvm}</argLine>
             <forkCount>${unit.forks}</forkCount>
+            <excludedGroups>${unit.excluded}</excludedGroups>
+            <systemPropertyVariables>
+              <simulation.seeds>${simulation.seeds}</simulation.seeds>
+            </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <skipTests>${skip.unit.tests}</skipTests>
           </configuration>
@@ -482,6 +490,27 @@
           <useJdk>Never</useJdk>
         </configuration>
       </plugin>
+      <!-- Maven's -q hides its own log, but not the output of a child process. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.5.0</version>
+        <executions>
+          <execution>
+            <id>progress</id>
+            <phase>${progress.phase}</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>echo</executable>
+              <arguments>
+                <argument>Building ${project.name}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
@@ -528,6 +557,8 @@
     <profile>
       <id>demo</id>
       <properties>
+        <progress.phase>initialize</progress.phase>
+        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
@@ -535,11 +566,22 @@
         <defaultGoal>verify</defaultGoal>
       </build>
     </profile>
+    <!-- mvn -q -Dmaven.test.skip install: builds only the artifacts, without the static checks. -->
+    <profile>
+      <id>artifacts</id>
+      <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
+      <properties>
+        <progress.phase>initialize</progress.phase>
+        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
     <!-- mvn -Pquick test: only the in-memory tests, with few seeds; no processes, elections, model checker or
          samples. -->
     <profile>
       <id>quick</id>
       <properties>
+        <progress.phase>initialize</progress.phase>
         <skipITs>true</skipITs>
       </properties>
       <build>
@@ -549,7 +591,6 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <simulation.seeds>2000</simulation.seeds>
                 <concordat.seeds>200</concordat.seeds>
                 <fuzz.inputs>500</fuzz.inputs>
               </systemPropertyVariables>
@@ -572,22 +613,37 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn -Plong verify: the integration tests that take minutes, because they kill, upgrade and restore processes or
-         remove their disks. CI runs them after the others. -->
+    <!-- mvn -Plong verify: what CI runs. Adds the tests that wait for elections or that kill, upgrade and restore
+         processes, and uses more seeds. -->
     <profile>
       <id>long</id>
       <properties>
-        <skip.unit.tests>true</skip.unit.tests>
-        <it.groups>long</it.groups>
-        <it.excluded></it.excluded>
+        <tags.excluded>exhaustive</tags.excluded>
+        <simulation.seeds>2000</simulation.seeds>
       </properties>
     </profile>
-    <!-- A test that is named with -Dit.test runs even if its tag is normally excluded. -->
+    <!-- mvn -Pexhaustive verify: also the tests that are too slow for CI, which covers their rules with others. -->
+    <profile>
+      <id>exhaustive</id>
+      <properties>
+        <tags.excluded></tags.excluded>
+        <simulation.seeds>2000</simulation.seeds>
+      </properties>
+    </profile>
+    <!-- A test that is named with -Dit.test or -Dtest runs even if its tag is normally excluded. -->
     <profile>
       <id>named</id>
       <activation><property><name>it.test</name></property></activation>
       <properties>
         <it.excluded></it.excluded>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-unit</id>
+      <activation><property><name>test</name></property></activation>
+      <properties>
+        <unit.excluded></unit.excluded>
+        <simulation.seeds>2000</simulation.seeds>
       </properties>
     </profile>
     <!-- mvn -Psoak -pl coordinator,docs/spec -am test: only the simulation, the full model and the fuzzing, for any
@@ -606,7 +662,7 @@
         <simulation.threads>2</simulation.threads>
         <fuzz.inputs>1000000</fuzz.inputs>
         <it.test>ProbeIT,ComingBackIT</it.test>
-        <it.excluded></it.excluded>
+        <tags.excluded></tags.excluded>
         <away.millis>30000</away.millis>
         <history.transactions>100000</history.transactions>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
@@ -618,7 +674,6 @@
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
               <systemPropertyVariables>
-                <simulation.seeds>${simulation.seeds}</simulation.seeds>
                 <simulation.threads>${simulation.threads}</simulation.threads>
                 <fuzz.inputs>${fuzz.inputs}</fuzz.inputs>
                 <soak>true</soak>
@@ -635,6 +690,7 @@
     <profile>
       <id>mutation</id>
       <properties>
+        <unit.excluded></unit.excluded>
         <skip.unit.tests>true</skip.unit.tests>
         <spotless.check.skip>true</spotless.check.skip>
         <mutation.threshold>0</mutation.threshold>
@@ -658,6 +714,8 @@
     <profile>
       <id>benchmark</id>
       <properties>
+        <progress.phase>initialize</progress.phase>
+        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
@@ -666,6 +724,7 @@
     <profile>
       <id>chaos</id>
       <properties>
+        <progress.phase>initialize</progress.phase>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>

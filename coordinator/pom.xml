@@ -345,8 +345,10 @@
         <protobuf.incremental>true</protobuf.incremental>
       </properties>
     </profile>
+    <!-- .ci/run sets the variable so that its later builds keep the jar and its AOT caches. -->
     <profile>
-      <id>long</id>
+      <id>reuse</id>
+      <activation><property><name>env.CONCORDAT_REUSE_BUILD</name></property></activation>
       <properties>
         <protobuf.incremental>true</protobuf.incremental>
       </properties>

@@ -14,7 +14,7 @@
   <properties>
     <!-- The probe: the seed of a single plan, or the number of plans and the first seed. -->
     <probe.seed></probe.seed>
-    <probe.runs>200</probe.runs>
+    <probe.runs>40</probe.runs>
     <probe.first>1</probe.first>
     <!-- The probe with killed processes: one in probe.kills plans kills a process, out of probe.kills.runs plans. -->
     <probe.kills>4</probe.kills>
@@ -128,6 +128,13 @@
   </build>
 
   <profiles>
+    <!-- The second batch of 50 plans includes a restart. -->
+    <profile>
+      <id>long</id>
+      <properties>
+        <probe.runs>100</probe.runs>
+      </properties>
+    </profile>
     <!-- mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify: only the probe, with thousands of plans. -->
     <profile>
       <id>soak</id>

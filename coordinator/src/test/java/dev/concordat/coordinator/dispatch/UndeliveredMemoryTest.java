@@ -20,6 +20,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Random;
 import javax.management.JMException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * Measures the leader's memory, in the state and in the plan, per transaction whose two participants are unreachable.
  */
 @Isolated("counts everything that is alive in this JVM")
+@Tag("long")
 class UndeliveredMemoryTest {
 
     private static final int COUNT = 50_000;

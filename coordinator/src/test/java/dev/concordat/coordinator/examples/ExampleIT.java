@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs two Python participants and a curl client against the executable jar. */
+@Tag("long")
 class ExampleIT {
 
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();

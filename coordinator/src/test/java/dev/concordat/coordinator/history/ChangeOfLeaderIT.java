@@ -22,12 +22,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes with a real log, each of which writes to the same history while it is the leader. */
 @Timeout(300)
+@Tag("long")
 class ChangeOfLeaderIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(60);

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.verification.support.Jcmd;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a node as in a container with one CPU. {@link MillionBenchmark} measures the effect on its callers. */
+/** Tests a node as in a container with one CPU. {@code MillionBenchmark} measures the effect on its callers. */
+@Tag("long")
 class OneProcessorIT {
 
     @Test

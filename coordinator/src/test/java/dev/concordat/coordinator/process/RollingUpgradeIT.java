@@ -94,6 +94,7 @@ class RollingUpgradeIT {
 
     /** Held branches need level 2, so none is written while any member cannot read it. */
     @Test
+    @Tag("exhaustive")
     void heldBranchIsRejectedUntilTheLastOlderNodeIsUpgraded() throws Exception {
         Path firstLevel = OtherBuild.supporting(1, directory.resolve("previous"));
         ThreeNodes three = new ThreeNodes(directory);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the {@code unpack} command, and a node started according to its instructions. */
+/** Tests the {@code unpack} command, and a node started according to its instructions. In CI, {@code .ci/images} unpacks the jar and starts a node from the result. */
 @Tag("long")
 class UnpackIT {
 
@@ -38,6 +38,7 @@ class UnpackIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void nodeStartsWithTheAotCache() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         Path ofVolume = Files.createDirectories(unpacked.resolve("lost+found"));
@@ -97,6 +98,7 @@ class UnpackIT {
 
     /** The first command is killed before it can stop its node; the second shuts down gracefully. */
     @Test
+    @Tag("exhaustive")
     void nextCommandStopsTheNodeLeftByAKilledOne() throws IOException, InterruptedException {
         Path unpacked = directory.resolve("unpacked");
         ProcessHandle left = practising(unpacked, Process::destroyForcibly);

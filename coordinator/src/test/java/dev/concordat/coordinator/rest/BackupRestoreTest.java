@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring a lost cluster from a backup. Decisions made after the backup are never guessed (R6). */
 @BesideTheLog
+@Tag("long")
 class BackupRestoreTest {
 
     private static final String BRANCHES =

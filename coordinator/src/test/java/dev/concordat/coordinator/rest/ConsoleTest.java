@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.webjars.WebJarVersionLocator;
 
 /** Tests the console in a browser, including keyboard use, a phone screen and dark mode. */
 @BesideTheLog
+@Tag("long")
 class ConsoleTest {
 
     private static final String OPERATOR = "token-of-alice-1";
@@ -467,6 +469,7 @@ class ConsoleTest {
 
     /** Playwright keeps all tabs visible, like windows side by side. */
     @Test
+    @Tag("exhaustive")
     void twentyVisibleTabsAllShowLiveFigures() {
         try (View view = browser.open(OPERATOR, device("phone"))) {
             Page first = view.page();

@@ -8,6 +8,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a node's history API, including while the history database is down. */
 @BesideTheLog
 @Timeout(300)
+@Tag("long")
 class HistoryApiIT {
 
     private static final Duration PATIENCE = Duration.ofSeconds(20);

@@ -9,12 +9,14 @@ import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Queue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests the operator's HTTP API for cluster membership. */
 @BesideTheLog
+@Tag("long")
 class MembersApiTest {
 
     @TempDir

@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class OverloadTest {
 
     /** Unthrottled, these clients make thousands of calls per second, even on a slow machine. */
     @Test
+    @Tag("long")
     void throttlesClientsThatIgnoreRetryAfter(@TempDir Path directory) throws Exception {
         try (RunningNode node = RunningNode.start(directory);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {

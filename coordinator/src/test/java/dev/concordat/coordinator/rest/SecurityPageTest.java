@@ -14,11 +14,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the code blocks of {@code docs/security.md} verbatim and checks that they behave as documented. */
 @BesideTheLog
+@Tag("long")
 class SecurityPageTest {
 
     private static final Path PAGE = Path.of("..", "docs", "security.md");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
 
-    /** The number of seeds in every build. With fewer, even common coverage goals may be missed. */
+    /** The number of seeds in CI. With fewer, even common coverage goals may be missed. */
     private static final int USUAL = 2_000;
 
     /** From this seed on, {@link #USUAL} seeds reach every goal; elsewhere the rarest may take ten times as many. */

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -30,9 +31,30 @@ class ModelTest {
     private static final Map<Sound, SearchResult> RESULTS = new EnumMap<>(Sound.class);
 
     @ParameterizedTest
-    @EnumSource(Sound.class)
-    void protocolSatisfiesItsPropertiesInEveryState(Sound sound) throws Exception {
+    @EnumSource(names = {"ALONE", "HELD_ENDS"})
+    void smallConfigurationSatisfiesItsProperties(Sound sound) throws Exception {
+        assertSatisfied(sound);
+    }
+
+    /** Together with the small configurations, these check every property. */
+    @Tag("long")
+    @ParameterizedTest
+    @EnumSource(names = {"CARRIED", "HELD", "LIVE", "DECIDED"})
+    void mediumConfigurationSatisfiesItsProperties(Sound sound) throws Exception {
+        assertSatisfied(sound);
+    }
+
+    @Tag("exhaustive")
+    @ParameterizedTest
+    @EnumSource(
+            mode = EnumSource.Mode.EXCLUDE,
+            names = {"ALONE", "HELD_ENDS", "CARRIED", "HELD", "LIVE", "DECIDED"})
+    void largeConfigurationSatisfiesItsProperties(Sound sound) throws Exception {
         assumeTrue(!sound.isLong() || Boolean.getBoolean("soak"), "only with -Dsoak");
+        assertSatisfied(sound);
+    }
+
+    private static void assertSatisfied(Sound sound) throws Exception {
         SearchResult result = result(sound);
 
         assertThat(result.violated()).as(result.output()).isNull();
@@ -57,6 +79,7 @@ class ModelTest {
 
     @ParameterizedTest
     @EnumSource(BrokenRule.class)
+    @Tag("exhaustive")
     void aBrokenRuleViolatesItsProperty(BrokenRule rule) throws Exception {
         SearchResult result = Tlc.check(rule.configuration(), false);
         report(rule.name(), result);

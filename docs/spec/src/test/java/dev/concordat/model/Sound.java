@@ -84,7 +84,7 @@ enum Sound {
         return fewestStates;
     }
 
-    /** Whether the configuration is too large to run in every build. */
+    /** Whether the configuration is so large that it runs only in soak tests. */
     boolean isLong() {
         return this == WHOLE;
     }

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import org.assertj.core.api.SoftAssertions;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindContext;
@@ -32,6 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
  * Checks that every property of the starter, in every spelling, is either read by the binder or reported, and never
  * both.
  */
+@Tag("long")
 class EverySpellingTest {
 
     private final JsonNode metadata =

@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -143,6 +144,7 @@ class ClusterTest {
 
     /** F3: the next leader resends the snapshot, and the partial first copy is never loaded as a state. */
     @InTurn
+    @Tag("long")
     void aSnapshotWhoseSenderDiesMidwayIsSentByTheNextLeader() {
         Cluster three = cluster(3, 1_000_000);
         three.startAll();
@@ -221,6 +223,7 @@ class ClusterTest {
     }
 
     @InTurn
+    @Tag("long")
     void withoutAMajorityNothingIsAcknowledged() {
         Cluster three = cluster(3, 1_000);
         three.startAll();
@@ -233,6 +236,7 @@ class ClusterTest {
     }
 
     @InTurn
+    @Tag("long")
     void aNodeThatCannotApplyAnEntryHaltsAndAcknowledgesNothing() {
         Cluster one = cluster(1, 1_000);
         one.start("n1", new LogObserver() {

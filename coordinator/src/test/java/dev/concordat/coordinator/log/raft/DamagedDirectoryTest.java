@@ -19,11 +19,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node never starts from a directory that it cannot trust, and that its error gives the fix. */
 @OneClusterAtATime
+@Tag("long")
 class DamagedDirectoryTest {
 
     @TempDir

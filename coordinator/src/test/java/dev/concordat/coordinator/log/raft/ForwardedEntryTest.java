@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests entries that a follower forwards to the leader. */
 @OneClusterAtATime
+@Tag("long")
 class ForwardedEntryTest {
 
     /** An election timeout whose half, the heartbeat interval, is longer than any wait for a response in this test. */

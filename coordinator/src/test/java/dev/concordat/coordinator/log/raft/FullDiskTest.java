@@ -18,11 +18,13 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests three nodes, one of which has a nearly full disk (R3). */
 @OneClusterAtATime
+@Tag("long")
 class FullDiskTest {
 
     @TempDir

@@ -18,12 +18,14 @@ import java.util.function.Supplier;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests adding and removing nodes and changing their roles, in one process. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class MembershipTest {
 
     @TempDir

@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.log.MembershipChange;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes that restart at an address other than the one that the cluster has for them. */
 @OneClusterAtATime
+@Tag("long")
 class MovedNodeTest {
 
     @TempDir

@@ -34,12 +34,14 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests mutual TLS among three nodes, and the rejection of outsiders. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class MutualTlsTest {
 
     private static final Authority AUTHORITY = Authority.named("cluster");

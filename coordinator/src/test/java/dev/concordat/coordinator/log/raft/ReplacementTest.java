@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * replacements.
  */
 @OneClusterAtATime
+@Tag("long")
 class ReplacementTest {
 
     private static final int REPLACEMENTS = Integer.getInteger("concordat.replacements", 2);

@@ -22,11 +22,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests restoring from a backup. An interrupted restore is repeated or refused, and never mistaken for a valid log. */
 @OneClusterAtATime
+@Tag("long")
 class RestorationTest {
 
     private static final LogTime LOST_UNTIL = new LogTime(System.currentTimeMillis() + 300_000);

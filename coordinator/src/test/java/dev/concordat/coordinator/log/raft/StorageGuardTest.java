@@ -15,11 +15,13 @@ import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node halts on storage failures that Ratis would only log. */
 @OneClusterAtATime
+@Tag("long")
 class StorageGuardTest {
 
     @TempDir

@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that phase two works from the first transaction of a process to its last, with or without a web server. */
+@Tag("long")
 class ServiceLifecycleIT {
 
     @AutoClose

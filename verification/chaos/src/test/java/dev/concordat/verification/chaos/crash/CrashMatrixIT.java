@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * all parties must agree on the outcome, nothing may be in doubt, and money must be conserved. Without that property,
  * the test kills at a subset of the points. {@code crash.points} selects points by a regular expression.
  */
+@Tag("long")
 class CrashMatrixIT {
 
     /** Long enough for processes to start on a busy machine. */
