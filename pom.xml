@@ -88,6 +88,7 @@
     <resilience4j.version>2.4.0</resilience4j.version>
     <pitest.version>1.30.2</pitest.version>
     <pitest-junit5-plugin.version>1.2.3</pitest-junit5-plugin.version>
+    <shedlock.version>6.9.2</shedlock.version>
     <spotless.version>3.0.0</spotless.version>
     <spring-cloud.version>2025.1.3</spring-cloud.version>
     <springdoc.version>3.1.1</springdoc.version>

@@ -4,6 +4,8 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalWorks;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
@@ -30,6 +32,30 @@ public final class GlobalTransactionContext {
      */
     public static Optional<GlobalTransaction> current() {
         return BranchScope.current().map(ScopedTransaction::new);
+    }
+
+    /**
+     * Acquires exclusive locks for the current global transaction, all or none, at the initiator or in a called service.
+     * They are re-entrant, and released when the transaction has finished in every database. Waits up to {@code
+     * concordat.locks.max-wait}, and then throws Spring's {@code CannotAcquireLockException}.
+     *
+     * @throws IllegalTransactionStateException if no global transaction is active
+     */
+    public static void lock(String... names) {
+        scopeForLocks().lock(List.of(names), null);
+    }
+
+    /** Acquires locks like {@link #lock(String...)}, and waits up to {@code maxWait}. */
+    public static void lock(Duration maxWait, String... names) {
+        scopeForLocks().lock(List.of(names), maxWait);
+    }
+
+    private static BranchScope scopeForLocks() {
+        BranchScope.refuseOnStrayThread();
+        return BranchScope.current()
+                .orElseThrow(
+                        () -> new IllegalTransactionStateException(
+                                "No global transaction is active, so nothing would release the lock. Call this inside a global transaction, or use a timed lock from DistributedLocks"));
     }
 
     /**

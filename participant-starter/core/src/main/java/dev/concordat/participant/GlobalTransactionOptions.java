@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param noRollbackFor exceptions that do not abort; the closest match wins
  * @param tolerateLostCalls whether to commit although a call got no usable response
  * @param prepare when participants prepare
+ * @param locks the names of the locks to acquire before the work runs
+ * @param lockWait the longest wait for them, or null for {@code concordat.locks.max-wait}
  */
 public record GlobalTransactionOptions(
         @Nullable String name,
@@ -22,7 +24,9 @@ public record GlobalTransactionOptions(
         List<Class<? extends Throwable>> rollbackFor,
         List<Class<? extends Throwable>> noRollbackFor,
         boolean tolerateLostCalls,
-        Prepare prepare) {
+        Prepare prepare,
+        List<String> locks,
+        @Nullable Duration lockWait) {
 
     /** The default options. */
     public static final GlobalTransactionOptions DEFAULTS =
@@ -39,7 +43,23 @@ public record GlobalTransactionOptions(
         this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, Prepare.DEFAULT);
     }
 
+    /** Creates options without locks. */
+    public GlobalTransactionOptions(
+            @Nullable String name,
+            @Nullable Duration timeout,
+            Propagation propagation,
+            List<Class<? extends Throwable>> rollbackFor,
+            List<Class<? extends Throwable>> noRollbackFor,
+            boolean tolerateLostCalls,
+            Prepare prepare) {
+        this(name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, List.of(), null);
+    }
+
     public GlobalTransactionOptions {
+        if (lockWait != null && lockWait.isNegative()) {
+            throw new IllegalArgumentException("the wait for locks must not be negative");
+        }
+        locks = List.copyOf(locks);
         if (timeout != null && (timeout.isNegative() || timeout.isZero())) {
             throw new IllegalArgumentException("the timeout of a global transaction must be positive");
         }
@@ -50,25 +70,45 @@ public record GlobalTransactionOptions(
     /** Returns a copy with the given name. */
     public GlobalTransactionOptions withName(String newName) {
         return new GlobalTransactionOptions(
-                newName, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare);
+                newName, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
     /** Returns a copy with the given timeout. */
     public GlobalTransactionOptions withTimeout(Duration newTimeout) {
         return new GlobalTransactionOptions(
-                name, newTimeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare);
+                name, newTimeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
     /** Returns a copy with the given propagation mode. */
     public GlobalTransactionOptions withPropagation(Propagation newPropagation) {
         return new GlobalTransactionOptions(
-                name, timeout, newPropagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare);
+                name, timeout, newPropagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, lockWait);
     }
 
     /** Returns a copy with the given prepare mode. */
     public GlobalTransactionOptions withPrepare(Prepare newPrepare) {
         return new GlobalTransactionOptions(
-                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, newPrepare);
+                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, newPrepare, locks, lockWait);
+    }
+
+    /** Returns a copy that acquires these locks. They are names, not expressions. */
+    public GlobalTransactionOptions withLocks(String... names) {
+        return new GlobalTransactionOptions(
+                name,
+                timeout,
+                propagation,
+                rollbackFor,
+                noRollbackFor,
+                tolerateLostCalls,
+                prepare,
+                List.of(names),
+                lockWait);
+    }
+
+    /** Returns a copy with the given longest wait for its locks. */
+    public GlobalTransactionOptions withLockWait(Duration newLockWait) {
+        return new GlobalTransactionOptions(
+                name, timeout, propagation, rollbackFor, noRollbackFor, tolerateLostCalls, prepare, locks, newLockWait);
     }
 
     /**

@@ -51,4 +51,17 @@ public @interface GlobalTransactional {
 
     /** When participants prepare. Use {@link Prepare#ON_REQUEST} if later calls must see the writes of earlier ones. */
     Prepare prepare() default Prepare.DEFAULT;
+
+    /**
+     * Exclusive locks to acquire before the method runs, as SpEL expressions over its parameters, such as {@code
+     * "'customer:' + #id"}. An expression yields one name or a collection of names. The locks are released when the
+     * transaction has finished in every database.
+     */
+    String[] locks() default {};
+
+    /**
+     * The longest wait for the locks, as {@code 5s} or {@code PT5S}, after which Spring's {@code CannotAcquireLockException}
+     * is thrown. Defaults to {@code concordat.locks.max-wait}.
+     */
+    String lockWait() default "";
 }

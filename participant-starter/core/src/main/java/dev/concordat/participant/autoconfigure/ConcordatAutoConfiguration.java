@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.discovery.NodeSources;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
@@ -43,7 +44,7 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
-@Import(DiscoveryConfiguration.class)
+@Import({DiscoveryConfiguration.class, LockConfiguration.class})
 class ConcordatAutoConfiguration {
 
     @Bean
@@ -119,7 +120,8 @@ class ConcordatAutoConfiguration {
             ObjectProvider<EnlistmentStatus> takingPart,
             ObjectProvider<PlatformTransactionManager> managers,
             IncompleteCommits incomplete,
-            ObjectProvider<OwnBranches> ownBranches) {
+            ObjectProvider<OwnBranches> ownBranches,
+            TransactionLocks locks) {
         if (identity.missing() != null) {
             return new UnsettledTransactionTemplate(identity.missing());
         }
@@ -127,17 +129,18 @@ class ConcordatAutoConfiguration {
             return new UnsettledTransactionTemplate("No coordinator is configured. Set concordat.coordinator.urls.");
         }
         return new CoordinatedTransactionTemplate(
-                coordinators.getObject(),
-                new InitiatorSettings(
-                        identity.participant(),
-                        properties.timeout(),
-                        properties.coordinator().decisionBudget(),
-                        properties.coordinator().abortBudget(),
-                        properties.awaitCompletion(),
-                        properties.prepare()),
-                () -> managers.stream().toList(),
-                incomplete,
-                SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain);
+                        coordinators.getObject(),
+                        new InitiatorSettings(
+                                identity.participant(),
+                                properties.timeout(),
+                                properties.coordinator().decisionBudget(),
+                                properties.coordinator().abortBudget(),
+                                properties.awaitCompletion(),
+                                properties.prepare()),
+                        () -> managers.stream().toList(),
+                        incomplete,
+                        SingletonSupplier.of(() -> ownBranches.getIfAvailable(() -> OwnBranches.NONE))::obtain)
+                .withLocks(locks);
     }
 
     @Bean

@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CallbackProbe;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.HeldElsewhere;
 import dev.concordat.participant.internal.lifecycle.Identity;
@@ -54,7 +55,8 @@ class ParticipantWebAutoConfiguration {
             ConcordatProperties properties,
             ObjectProvider<DataSourceRegistry> arrivals,
             ObjectProvider<CoordinatorClient> coordinators,
-            ObjectProvider<PhaseTwo> phaseTwo) {
+            ObjectProvider<PhaseTwo> phaseTwo,
+            TransactionLocks locks) {
         if (identity.missing() != null) {
             return registration(new NoParticipantFilter(), FILTER_ORDER);
         }
@@ -73,7 +75,7 @@ class ParticipantWebAutoConfiguration {
                 identity.life(),
                 new HeldElsewhere(
                         identity.participant(), properties.participant().prepare(), known, coordinators::getObject));
-        return registration(filter, FILTER_ORDER);
+        return registration(filter.withLocks(locks), FILTER_ORDER);
     }
 
     /** Runs inside the branch context filter, so that the response to a refusal gets the branch list header. */

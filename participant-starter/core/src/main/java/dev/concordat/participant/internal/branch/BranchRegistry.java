@@ -364,6 +364,14 @@ public final class BranchRegistry {
         }
     }
 
+    /**
+     * Makes the initiator request a decision even if no branch is prepared, because the transaction may hold locks at the
+     * coordinators. A callee reports this like a prepared branch that it cannot name.
+     */
+    public synchronized void requireDecision() {
+        leftOutBelow = true;
+    }
+
     /** Marks the transaction rollback-only. The first reason is kept. */
     public synchronized void setRollbackOnly(String reason, String detail) {
         setRollbackOnly(new AbortCause(reason, detail));

@@ -299,6 +299,11 @@ public final class CoordinatorClient {
         return transport.urls();
     }
 
+    /** Returns a client for locks and deadlock detection, which shares this one's connections. */
+    public LockClient locks() {
+        return new LockClient(transport);
+    }
+
     /** Returns a client for long polls, which shares this one's connections and preferred node. */
     public PollClient polls() {
         return new PollClient(transport);

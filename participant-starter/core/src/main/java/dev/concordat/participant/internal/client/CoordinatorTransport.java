@@ -211,12 +211,19 @@ final class CoordinatorTransport {
      * @throws InterruptedException if the thread was interrupted
      */
     RequestResult awaitBranches(int turn, String path, String body, Duration limit) throws InterruptedException {
+        return sendAndWait(turn, "POST", path, AWAITING, body, limit);
+    }
+
+    /** Sends a request that may take long to one node, once. An interrupt closes its connection. */
+    RequestResult sendAndWait(
+            int turn, String method, String path, Map<String, String> headers, String body, Duration limit)
+            throws InterruptedException {
         Endpoint node = node(turn);
         if (node == null) {
             return new RequestResult.NotDelivered(noNodes());
         }
         CompletableFuture<RequestResult> answer =
-                attempt(node, with(AWAITING, request("POST", path, body, node, limit)));
+                attempt(node, with(headers, request(method, path, body, node, limit)));
         try {
             return answer.get(limit.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException | TimeoutException e) {

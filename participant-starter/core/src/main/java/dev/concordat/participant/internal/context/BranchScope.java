@@ -49,6 +49,8 @@ public final class BranchScope {
     private final OpenTasks tasks = new OpenTasks();
     private final WeakReference<BranchScope> mark = new WeakReference<>(this);
     private volatile boolean hasRead;
+    private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
+    private volatile boolean hasLocked;
 
     /** Creates a scope whose participants prepare when their calls return. */
     public BranchScope(TransactionId transaction, BranchRegistry book, Duration timeLeft, LongSupplier nanos) {
@@ -198,6 +200,28 @@ public final class BranchScope {
     /** Returns the time until the deadline, never negative. */
     public Duration timeLeft() {
         return Duration.ofNanos(Math.max(0, deadline - nanos.getAsLong()));
+    }
+
+    /** Sets where this scope acquires locks. */
+    public void useLocks(TransactionLocks source) {
+        locks = source;
+    }
+
+    /** Acquires transaction locks, all or none; {@code maxWait} is null for the default. */
+    public void lock(List<String> names, @Nullable Duration maxWait) {
+        if (names.isEmpty()) {
+            return;
+        }
+        if (readOnly) {
+            throw rejectWrite("it requested the lock " + names, null);
+        }
+        locks.acquire(this, names, maxWait);
+        hasLocked = true;
+    }
+
+    /** Whether this scope has acquired a transaction lock. */
+    public boolean hasLocked() {
+        return hasLocked;
     }
 
     /** Returns when participants prepare. */

@@ -39,6 +39,17 @@ public final class CompletionPlan {
         record Unknown(String detail) implements Step {}
     }
 
+    /**
+     * Returns the first step of a transaction that holds locks. It is committed even if it has no branch, so that the
+     * caller learns if it lost its locks through an abort.
+     */
+    public static Step ofLockHolder(Conclusion conclusion) {
+        return conclusion instanceof Conclusion.Nothing nothing
+                        && nothing.leftOut().isEmpty()
+                ? new Step.Commit(List.of())
+                : of(conclusion);
+    }
+
     /** Returns the first step. */
     public static Step of(Conclusion conclusion) {
         if (conclusion instanceof Conclusion.Commit commit) {

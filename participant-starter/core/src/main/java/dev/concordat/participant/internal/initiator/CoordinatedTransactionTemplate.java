@@ -7,6 +7,7 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.TransactionLocks;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
 
     private final Initiator initiator;
     private final LocalSuspension locals;
+    private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
 
     /** Creates a template; {@code managers} are used to suspend the service's local transactions. */
     public CoordinatedTransactionTemplate(
@@ -42,6 +44,12 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         this.locals = new LocalSuspension(managers);
     }
 
+    /** Sets where transactions acquire their locks, and returns this template. */
+    public CoordinatedTransactionTemplate withLocks(TransactionLocks source) {
+        locks = source;
+        return this;
+    }
+
     /** Makes a last attempt to deliver the aborts that no coordinator has confirmed. */
     @Override
     public void destroy() {
@@ -52,6 +60,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     public <T extends @Nullable Object, E extends Throwable> T execute(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         boolean present = BranchScope.current().isPresent();
+        requireTransactionForLocks(options, present);
         return switch (options.propagation()) {
             case REQUIRED -> present ? join(options, callback) : beginHere(options, callback);
             case REQUIRES_NEW -> aside(() -> begin(options, callback));
@@ -72,6 +81,20 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
                 yield callback.execute(null);
             }
         };
+    }
+
+    private static void requireTransactionForLocks(GlobalTransactionOptions options, boolean present) {
+        boolean without =
+                switch (options.propagation()) {
+                    case REQUIRED, REQUIRES_NEW, MANDATORY -> false;
+                    case SUPPORTS -> !present;
+                    case NOT_SUPPORTED, NEVER -> true;
+                };
+        if (without && !options.locks().isEmpty()) {
+            throw new IllegalTransactionStateException("The locks " + options.locks()
+                    + " need a global transaction, but the propagation " + options.propagation()
+                    + " runs this work without one. Use REQUIRED, or a timed lock from DistributedLocks");
+        }
     }
 
     /** A thread that was started in a transaction without its context must not begin another one by mistake. */
@@ -102,9 +125,21 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private <T extends @Nullable Object, E extends Throwable> T begin(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         BranchScope scope = initiator.begin(options);
+        scope.useLocks(locks);
+        try {
+            return run(scope, options, callback);
+        } catch (Throwable thrown) {
+            Deadlocks.throwIfVictim(scope, thrown);
+            throw thrown;
+        }
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T run(
+            BranchScope scope, GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         T result;
         BranchScope.Binding binding = scope.bind();
         try {
+            scope.lock(options.locks(), options.lockWait());
             result = callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             // Unbind the scope first, because nothing that follows may join it.
@@ -148,6 +183,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private static <T extends @Nullable Object, E extends Throwable> T join(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         try {
+            BranchScope.current().ifPresent(scope -> scope.lock(options.locks(), options.lockWait()));
             return callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             if (options.abortsOn(thrown)) {

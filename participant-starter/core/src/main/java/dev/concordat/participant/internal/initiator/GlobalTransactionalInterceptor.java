@@ -34,11 +34,11 @@ final class GlobalTransactionalInterceptor implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Object self = call.getThis();
         Class<?> type = self == null ? call.getMethod().getDeclaringClass() : AopUtils.getTargetClass(self);
-        Optional<GlobalTransactionOptions> found = source.find(call.getMethod(), type);
+        Optional<GlobalTransactionalSource.Attributes> found = source.attributes(call.getMethod(), type);
         if (found.isEmpty()) {
             return call.proceed();
         }
-        GlobalTransactionOptions options = found.get();
+        GlobalTransactionOptions options = found.get().forCall(self == null ? type : self, call.getArguments());
         if (needsTransaction(options.propagation())) {
             LateWork.refuse(call.getMethod());
         }

@@ -22,16 +22,30 @@ import org.springframework.util.ClassUtils;
  */
 final class GlobalTransactionalSource {
 
-    private final ConcurrentMap<MethodClassKey, Optional<GlobalTransactionOptions>> known = new ConcurrentHashMap<>();
+    private final ConcurrentMap<MethodClassKey, Optional<Attributes>> known = new ConcurrentHashMap<>();
+
+    /** The attributes of an annotation. Lock names depend on the arguments, so the options have none. */
+    record Attributes(GlobalTransactionOptions options, LockExpressions locks) {
+
+        GlobalTransactionOptions forCall(Object target, @Nullable Object[] arguments) {
+            return locks.expressions().isEmpty()
+                    ? options
+                    : options.withLocks(locks.evaluate(target, arguments).toArray(String[]::new));
+        }
+    }
 
     /** Returns the options of a method when it is called on an object of this class; empty if it is not annotated. */
     Optional<GlobalTransactionOptions> find(Method method, Class<?> type) {
+        return attributes(method, type).map(Attributes::options);
+    }
+
+    Optional<Attributes> attributes(Method method, Class<?> type) {
         return method.getDeclaringClass() == Object.class
                 ? Optional.empty()
                 : known.computeIfAbsent(new MethodClassKey(method, type), key -> read(method, type));
     }
 
-    private static Optional<GlobalTransactionOptions> read(Method called, Class<?> type) {
+    private static Optional<Attributes> read(Method called, Class<?> type) {
         Method method = AopUtils.getMostSpecificMethod(called, type);
         GlobalTransactional found = on(method);
         if (found == null && ClassUtils.isUserLevelMethod(called)) {
@@ -43,7 +57,8 @@ final class GlobalTransactionalSource {
                 found = on(called.getDeclaringClass());
             }
         }
-        return Optional.ofNullable(found).map(said -> options(said, method, type));
+        return Optional.ofNullable(found)
+                .map(said -> new Attributes(options(said, method, type), LockExpressions.parse(method, said.locks())));
     }
 
     private static @Nullable GlobalTransactional on(AnnotatedElement element) {
@@ -60,6 +75,8 @@ final class GlobalTransactionalSource {
                 List.of(said.rollbackFor()),
                 List.of(said.noRollbackFor()),
                 said.tolerateLostCalls(),
-                said.prepare());
+                said.prepare(),
+                List.of(),
+                said.lockWait().isEmpty() ? null : DurationStyle.detectAndParse(said.lockWait()));
     }
 }

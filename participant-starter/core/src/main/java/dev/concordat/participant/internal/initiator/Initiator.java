@@ -95,7 +95,7 @@ final class Initiator {
         }
         Conclusion conclusion = scope.book().conclusion();
         scope.endStays(conclusion instanceof Conclusion.Abort ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
-        carryOut(scope, CompletionPlan.of(conclusion));
+        carryOut(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(conclusion) : CompletionPlan.of(conclusion));
     }
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */

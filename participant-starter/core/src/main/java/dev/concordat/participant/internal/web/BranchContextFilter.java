@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.web;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -29,6 +30,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     private final ParticipantName participant;
     private final Function<BranchScope, @Nullable String> refusals;
     private final Withdrawal withdrawal;
+    private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
     private final RequestForwarder passingOn;
 
     /**
@@ -54,6 +56,12 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         this.refusals = refusals;
         this.withdrawal = withdrawal;
         this.passingOn = new RequestForwarder(instance, holders);
+    }
+
+    /** Sets where called methods acquire locks, and returns this filter. */
+    public BranchContextFilter withLocks(TransactionLocks source) {
+        locks = source;
+        return this;
     }
 
     @Override
@@ -114,6 +122,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         BranchRegistry book = BranchRegistry.ofCall(header.branch(), participant);
         BranchScope scope =
                 new BranchScope(header.transaction(), book, header.timeLeft(), System::nanoTime, header.prepare());
+        scope.useLocks(locks);
         String refusal = refusals.apply(scope);
         if (refusal != null) {
             response.setHeader(BranchesHeader.NAME, "");

@@ -1,0 +1,85 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.lock.CoordinatorTimedLocks;
+import dev.concordat.participant.internal.lock.CoordinatorTransactionLocks;
+import dev.concordat.participant.internal.lock.IntegrationLockRegistry;
+import dev.concordat.participant.internal.lock.ShedLockProvider;
+import dev.concordat.participant.lock.DistributedLocks;
+import dev.concordat.participant.lock.FencingTokens;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.integration.support.locks.LockRegistry;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Configures transaction locks and timed locks. No bean contacts a coordinator before its first use. */
+@Configuration(proxyBeanMethods = false)
+@EnableConfigurationProperties(LockProperties.class)
+class LockConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    TransactionLocks concordatTransactionLocks(
+            ObjectProvider<CoordinatorClient> coordinators, Identity identity, LockProperties properties) {
+        return identity.missing() != null
+                ? TransactionLocks.UNAVAILABLE
+                : new CoordinatorTransactionLocks(client(coordinators), identity.participant(), properties.maxWait());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean(DistributedLocks.class)
+    CoordinatorTimedLocks concordatDistributedLocks(ObjectProvider<CoordinatorClient> coordinators, Identity identity) {
+        return new CoordinatorTimedLocks(
+                client(coordinators), identity.participant().value());
+    }
+
+    /** Lazy, so that only applications that use it get its table. */
+    @Bean
+    @Lazy
+    @DependsOnDatabaseInitialization
+    @ConditionalOnMissingBean
+    FencingTokens concordatFencingTokens(ObjectProvider<DataSource> dataSource) {
+        return new JdbcFencingTokens(dataSource.getObject());
+    }
+
+    private static Supplier<LockClient> client(ObjectProvider<CoordinatorClient> coordinators) {
+        return SingletonSupplier.of(() -> coordinators.getObject().locks())::obtain;
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockProvider.class)
+    @ConditionalOnMissingBean(DistributedLocks.class)
+    static class ShedLockConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean(LockProvider.class)
+        ShedLockProvider concordatLockProvider(CoordinatorTimedLocks locks) {
+            return new ShedLockProvider(locks);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LockRegistry.class)
+    @ConditionalOnMissingBean(DistributedLocks.class)
+    static class IntegrationConfiguration {
+
+        @Bean
+        @ConditionalOnMissingBean(LockRegistry.class)
+        IntegrationLockRegistry concordatLockRegistry(CoordinatorTimedLocks locks, LockProperties properties) {
+            return new IntegrationLockRegistry(locks, properties.ttl());
+        }
+    }
+}

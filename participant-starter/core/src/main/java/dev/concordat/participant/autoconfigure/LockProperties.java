@@ -1,0 +1,16 @@
+package dev.concordat.participant.autoconfigure;
+
+import java.time.Duration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * Settings of distributed locks.
+ *
+ * @param maxWait Maximum time that a transaction waits for its locks, unless the annotation or the call sets another.
+ * @param ttl Time after which a lock of the LockRegistry ends if its holder stops renewing it.
+ */
+@ConfigurationProperties("concordat.locks")
+record LockProperties(
+        @DefaultValue("10s") Duration maxWait,
+        @DefaultValue("30s") Duration ttl) {}

@@ -1,0 +1,128 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.DeadlockView;
+import dev.concordat.protocol.DeadlocksView;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.TimedLockRequest;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
+import dev.concordat.protocol.internal.json.JsonValue;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Sends the requests for locks and deadlock detection. Each of them may be repeated. Thread-safe. */
+public final class LockClient {
+
+    /** The time for the coordinators' work, in addition to any wait for a lock. */
+    private static final Duration BUDGET = Duration.ofSeconds(5);
+
+    private static final Duration REPORT_BUDGET = Duration.ofSeconds(1);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    private final CoordinatorTransport transport;
+    private final Json json = Json.wire();
+
+    LockClient(CoordinatorTransport transport) {
+        this.transport = transport;
+    }
+
+    /**
+     * A coordinator's response.
+     *
+     * @param problem the slug of the problem type; empty for a success, {@link #NO_RESPONSE} if no node responded
+     * @param reason the abort reason of {@code transaction-aborted}
+     * @param token the fencing token of a timed lock
+     */
+    public record Reply(String problem, String reason, String detail, long token) {
+
+        /** The request may or may not have taken effect. */
+        public static final String NO_RESPONSE = "no-response";
+
+        /** Whether the request succeeded. */
+        public boolean isOk() {
+            return problem.isEmpty();
+        }
+    }
+
+    /** Acquires transaction locks; {@code request} builds the body for the wait that remains, which is null for none. */
+    public Reply acquire(
+            TransactionId transaction, Duration maxWait, Function<@Nullable Duration, TransactionLocksRequest> request)
+            throws InterruptedException {
+        return put("/v1/transactions/" + transaction + "/locks", maxWait, request);
+    }
+
+    /** Acquires a timed lock. */
+    public Reply acquire(LockName name, String holder, Duration ttl, Duration maxWait) throws InterruptedException {
+        return put(name.path(), maxWait, left -> new TimedLockRequest(holder, ttl, null, left));
+    }
+
+    /** Acquires a timed lock without waiting, or with a token renews it. */
+    public Reply put(LockName name, String holder, Duration ttl, @Nullable Long token) {
+        return reply(
+                transport.send("PUT", name.path(), json.write(new TimedLockRequest(holder, ttl, token, null)), BUDGET));
+    }
+
+    /** Releases a timed lock. */
+    public Reply release(LockName name, long token) {
+        return reply(transport.send("DELETE", name.path() + "?token=" + token, null, BUDGET));
+    }
+
+    /** A request that waits is not hedged, because its node is expected to be slow. It moves on only after a failure. */
+    private Reply put(String path, Duration maxWait, Function<@Nullable Duration, ?> request)
+            throws InterruptedException {
+        long end = System.nanoTime() + maxWait.toNanos();
+        int turn = 0;
+        for (Duration left = maxWait; left.toMillis() > 0; left = Duration.ofNanos(end - System.nanoTime())) {
+            String body = json.write(request.apply(Duration.ofMillis(left.toMillis())));
+            RequestResult result = transport.sendAndWait(turn++, "PUT", path, Map.of(), body, left.plus(BUDGET));
+            if (result instanceof RequestResult.Answered) {
+                return reply(result);
+            }
+            TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), end - System.nanoTime()));
+        }
+        return reply(transport.send("PUT", path, json.write(request.apply(null)), BUDGET));
+    }
+
+    private Reply reply(RequestResult result) {
+        if (!(result instanceof RequestResult.Answered answered)) {
+            return new Reply(Reply.NO_RESPONSE, "", result.toString(), 0);
+        }
+        try {
+            JsonValue body = answered.body().isBlank() ? JsonValue.MISSING : json.tree(answered.body());
+            return new Reply(
+                    answered.status() < 300
+                            ? ""
+                            : ProblemType.slugOf(body.path("type").asString("")),
+                    body.path("reason").asString(""),
+                    body.path("detail").asString(""),
+                    body.path("token").asLong(0));
+        } catch (JsonException malformed) {
+            return new Reply(Reply.NO_RESPONSE, "", "the response is not JSON: " + malformed.getMessage(), 0);
+        }
+    }
+
+    /**
+     * Reports lock waits.
+     *
+     * @return the deadlocks whose victims wait here; empty if the coordinators reject reports, as older versions do
+     */
+    public Optional<List<DeadlockView>> report(WaitsRequest report) {
+        RequestResult result = transport.send("POST", WaitsRequest.PATH, json.write(report), REPORT_BUDGET);
+        if (!(result instanceof RequestResult.Answered answered)) {
+            return Optional.of(List.of());
+        }
+        return answered.status() == 200
+                ? Optional.of(json.read(answered.body(), DeadlocksView.class).items())
+                : Optional.empty();
+    }
+}

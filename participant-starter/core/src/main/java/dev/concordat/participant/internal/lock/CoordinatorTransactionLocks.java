@@ -1,0 +1,88 @@
+package dev.concordat.participant.internal.lock;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionLocksRequest;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.CannotAcquireLockException;
+import org.springframework.transaction.IllegalTransactionStateException;
+
+/** Acquires transaction locks for initiators and callees. Thread-safe. */
+public final class CoordinatorTransactionLocks implements TransactionLocks {
+
+    private static final BranchId ANY_BRANCH = new BranchId("1");
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofMillis(1);
+
+    private final Supplier<LockClient> client;
+    private final ParticipantName participant;
+    private final Duration defaultWait;
+
+    /** Creates the locks of a service; {@code client} belongs to the default cluster, the home of all lock names. */
+    public CoordinatorTransactionLocks(Supplier<LockClient> client, ParticipantName participant, Duration defaultWait) {
+        this.client = client;
+        this.participant = participant;
+        this.defaultWait = defaultWait;
+    }
+
+    @Override
+    public void acquire(BranchScope scope, List<String> names, @Nullable Duration maxWait) {
+        List<String> locks = names.stream()
+                .map(name -> new LockName(name).value())
+                .distinct()
+                .toList();
+        if (scope.key(ANY_BRANCH).cluster() != null) {
+            throw new IllegalTransactionStateException(
+                    "The lock " + locks + " belongs to the default cluster, but transaction " + scope.transaction()
+                            + " belongs to another. Set locks or lockWait where the transaction begins, which makes it run in the default cluster");
+        }
+        if (scope.book().isSealed()) {
+            throw new IllegalTransactionStateException("Transaction " + scope.transaction()
+                    + " has ended in this service, so it cannot acquire the lock " + locks);
+        }
+        // The request begins the transaction at the coordinators even if it fails.
+        scope.book().requireDecision();
+        Duration wait = Collections.min(List.of(Objects.requireNonNullElse(maxWait, defaultWait), scope.timeLeft()));
+        LockClient.Reply reply = send(scope, locks, wait);
+        switch (reply.problem()) {
+            case "" -> {}
+            case "lock-held" ->
+                throw new CannotAcquireLockException(
+                        "Global transaction " + scope.transaction() + " could not acquire the lock " + locks
+                                + " within " + wait.toMillis() + " ms: " + reply.detail());
+            case "transaction-aborted" -> {
+                scope.book().setFatal(new AbortCause(reply.reason(), reply.detail()));
+                throw new GlobalTransactionAbortedException(scope.transaction(), reply.reason(), reply.detail(), null);
+            }
+            default -> throw LockFailures.of(locks, reply);
+        }
+    }
+
+    private LockClient.Reply send(BranchScope scope, List<String> locks, Duration wait) {
+        String callee = scope.book().own().isPresent() ? participant.value() : null;
+        try {
+            return client.get()
+                    .acquire(
+                            scope.transaction(),
+                            wait,
+                            left -> new TransactionLocksRequest(locks, left, timeout(scope), null, callee));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CannotAcquireLockException("Interrupted while waiting for the lock " + locks, e);
+        }
+    }
+
+    private static Duration timeout(BranchScope scope) {
+        return Collections.max(List.of(Duration.ofMillis(scope.timeLeft().toMillis()), SHORTEST_TIMEOUT));
+    }
+}

@@ -1,0 +1,24 @@
+package dev.concordat.participant.internal.lock;
+
+import dev.concordat.participant.internal.client.LockClient;
+import org.springframework.dao.DataAccessException;
+import org.springframework.dao.InvalidDataAccessApiUsageException;
+import org.springframework.dao.TransientDataAccessResourceException;
+
+/** Translates the coordinators' rejections of lock requests into Spring's exceptions. */
+final class LockFailures {
+
+    private LockFailures() {}
+
+    static DataAccessException of(Object locks, LockClient.Reply reply) {
+        String failed = "The request for the lock " + locks + " failed: ";
+        return switch (reply.problem()) {
+            case LockClient.Reply.NO_RESPONSE ->
+                new TransientDataAccessResourceException(
+                        failed + reply.detail() + ". Locks need a quorum of coordinators at feature level 6 or higher");
+            case "not-found" ->
+                new InvalidDataAccessApiUsageException(failed + "the coordinators do not support locks. Upgrade them");
+            default -> new InvalidDataAccessApiUsageException(failed + reply.detail() + " (" + reply.problem() + ")");
+        };
+    }
+}
