@@ -24,6 +24,7 @@
     <module>participant-starter/core</module>
     <module>participant-starter/test</module>
     <module>participant-starter</module>
+    <module>participant-starter/boot3</module>
     <module>participant-starter/bom</module>
     <module>coordinator</module>
     <module>sample-bank</module>

@@ -302,25 +302,6 @@
   </dependencies>
   <build>
     <plugins>
-      <!-- The Hibernate of Spring Boot 4.0, for OldestHibernateTest. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>oldest-hibernate</id>
-            <phase>generate-test-resources</phase>
-            <goals>
-              <goal>copy</goal>
-            </goals>
-            <configuration>
-              <artifact>org.hibernate.orm:hibernate-core:7.2.12.Final</artifact>
-              <outputDirectory>${project.build.directory}/oldest</outputDirectory>
-              <stripVersion>true</stripVersion>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>

@@ -20,6 +20,11 @@
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
+        <artifactId>concordat-spring-boot3-starter</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
         <artifactId>concordat-participant-core</artifactId>
         <version>${project.version}</version>
       </dependency>

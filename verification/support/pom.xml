@@ -62,6 +62,12 @@
       <artifactId>awaitility</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- Linkage reads class files with its ASM. -->
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-core</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <!-- The PostgreSQL binary of this platform only: each is 15 MB. -->

@@ -16,7 +16,8 @@ import org.junit.jupiter.api.Test;
 /** Checks that every log line is a fixed message with key-values, so that tools can find the line and its subject. */
 class LogTest {
 
-    private static final Path SOURCES = Path.of("src/main/java");
+    private static final Path SOURCES = Path.of(".");
+    private static final String MAIN = Path.of("src", "main", "java").toString();
     private static final Pattern CALL =
             Pattern.compile("\\bLOG\\.(?:trace|debug|info|warn|error)\\((.*?)\\);\\R", Pattern.DOTALL);
     private static final Pattern TEXT =
@@ -43,7 +44,9 @@ class LogTest {
 
     private static List<Path> sources() throws IOException {
         try (Stream<Path> all = Files.walk(SOURCES)) {
-            return all.filter(file -> file.toString().endsWith(".java")).collect(Collectors.toList());
+            return all.filter(file ->
+                            file.toString().endsWith(".java") && file.toString().contains(MAIN))
+                    .collect(Collectors.toList());
         }
     }
 

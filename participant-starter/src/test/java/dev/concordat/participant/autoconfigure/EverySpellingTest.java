@@ -37,7 +37,7 @@ import tools.jackson.databind.json.JsonMapper;
 class EverySpellingTest {
 
     private final JsonNode metadata =
-            JsonMapper.shared().readTree(Path.of("target/classes/META-INF/spring-configuration-metadata.json"));
+            JsonMapper.shared().readTree(Path.of("core/target/classes/META-INF/spring-configuration-metadata.json"));
 
     private final List<? extends Class<?>> types = metadata.path("groups")
             .valueStream()

@@ -5,6 +5,7 @@ import org.hibernate.boot.Metadata;
 import org.hibernate.boot.spi.BootstrapContext;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.hibernate.integrator.spi.Integrator;
+import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 
 /** Prevents Hibernate's second-level cache from exposing the changes of a branch before its outcome is known. */
 public final class CacheIntegrator implements Integrator {
@@ -22,4 +23,8 @@ public final class CacheIntegrator implements Integrator {
     public static void register(SessionFactoryImplementor sessionFactory) {
         CacheListener.register(sessionFactory);
     }
+
+    /** Does nothing. Hibernate 6 has no default implementation. */
+    @Override
+    public void disintegrate(SessionFactoryImplementor sessionFactory, SessionFactoryServiceRegistry serviceRegistry) {}
 }

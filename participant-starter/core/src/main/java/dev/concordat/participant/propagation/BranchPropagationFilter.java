@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.internal.http.NonRedirectingConnector;
+import dev.concordat.participant.internal.http.PortableHeaders;
 import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         OutgoingCall call = opened.get();
         ClientRequest sent = ClientRequest.from(request)
                 .headers(headers -> {
-                    OutgoingCall.REQUEST_HEADERS.forEach(headers::remove);
+                    PortableHeaders.removeIf(headers, OutgoingCall::isRequestHeader);
                     headers.set(call.headerName(), call.header());
                 })
                 .build();
@@ -122,7 +123,8 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
 
     private static Mono<ClientResponse> answered(OutgoingCall call, ClientResponse response) {
         try {
-            call.received(response.statusCode().value(), response.headers().asHttpHeaders()::get);
+            HttpHeaders headers = response.headers().asHttpHeaders();
+            call.received(response.statusCode().value(), name -> PortableHeaders.get(headers, name));
             return Mono.just(response);
         } catch (RuntimeException e) {
             return response.releaseBody().then(Mono.error(e));
@@ -141,10 +143,8 @@ public final class BranchPropagationFilter implements ExchangeFilterFunction {
         ClientRequest.Builder next = ClientRequest.from(former)
                 .url(redirect.address())
                 .method(HttpMethod.valueOf(redirect.method()))
-                .headers(headers -> headers.headerNames().stream()
-                        .filter(name -> !redirect.carries(name) || OutgoingCall.isRequestHeader(name))
-                        .toList()
-                        .forEach(headers::remove));
+                .headers(headers -> PortableHeaders.removeIf(
+                        headers, name -> !redirect.carries(name) || OutgoingCall.isRequestHeader(name)));
         return (redirect.keepsBody() ? next : next.body(BodyInserters.empty())).build();
     }
 }

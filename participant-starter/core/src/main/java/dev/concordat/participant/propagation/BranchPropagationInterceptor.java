@@ -2,6 +2,7 @@ package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.http.DeferredResponse;
 import dev.concordat.participant.internal.http.LoadBalancers;
+import dev.concordat.participant.internal.http.PortableHeaders;
 import dev.concordat.participant.internal.http.Redirect;
 import dev.concordat.protocol.TransactionHeader;
 import java.io.IOException;
@@ -67,7 +68,7 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
     private static ClientHttpResponse exchange(
             OutgoingCall call, HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {
-        OutgoingCall.REQUEST_HEADERS.forEach(request.getHeaders()::remove);
+        PortableHeaders.removeIf(request.getHeaders(), OutgoingCall::isRequestHeader);
         request.getHeaders().set(call.headerName(), call.header());
         ClientHttpResponse response;
         try {
@@ -77,7 +78,8 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
             throw e;
         }
         try {
-            call.received(response.getStatusCode().value(), response.getHeaders()::get);
+            HttpHeaders headers = response.getHeaders();
+            call.received(response.getStatusCode().value(), name -> PortableHeaders.get(headers, name));
             return response;
         } catch (IOException | RuntimeException e) {
             call.lost(e.getClass().getSimpleName());
@@ -106,11 +108,10 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
             super(former);
             this.redirect = redirect;
             former.getHeaders().forEach((name, values) -> {
-                if (redirect.carries(name)) {
+                if (redirect.carries(name) && !OutgoingCall.isRequestHeader(name)) {
                     headers.addAll(name, values);
                 }
             });
-            OutgoingCall.REQUEST_HEADERS.forEach(headers::remove);
         }
 
         @Override

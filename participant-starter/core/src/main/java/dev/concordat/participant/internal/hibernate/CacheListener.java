@@ -26,7 +26,10 @@ import org.hibernate.event.spi.PostUpdateEvent;
 import org.hibernate.event.spi.PostUpdateEventListener;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 
 /**
  * Keeps the cache entries that a branch changes locked until its outcome. Hibernate also locks them until the local
@@ -59,17 +62,17 @@ public final class CacheListener
 
     @Override
     public void onPostInsert(PostInsertEvent event) {
-        changed(event.getSession(), event.getPersister(), event.getId());
+        changed(event, event.getPersister(), event.getId());
     }
 
     @Override
     public void onPostUpdate(PostUpdateEvent event) {
-        changed(event.getSession(), event.getPersister(), event.getId());
+        changed(event, event.getPersister(), event.getId());
     }
 
     @Override
     public void onPostDelete(PostDeleteEvent event) {
-        changed(event.getSession(), event.getPersister(), event.getId());
+        changed(event, event.getPersister(), event.getId());
     }
 
     @Override
@@ -92,12 +95,19 @@ public final class CacheListener
         changed(event);
     }
 
+    /** Uses reflection, because the return type of the getter differs between Hibernate 6 and 7. */
+    private static @Nullable SharedSessionContractImplementor sessionOf(Object event) {
+        return (SharedSessionContractImplementor)
+                ReflectionUtils.invokeMethod(ClassUtils.getMethod(event.getClass(), "getSession"), event);
+    }
+
     private static boolean isBranch() {
         return BranchScope.current().isPresent() && TransactionSynchronizationManager.isSynchronizationActive();
     }
 
-    private static void changed(SharedSessionContractImplementor session, EntityPersister persister, Object id) {
-        if (!isBranch()) {
+    private static void changed(Object event, EntityPersister persister, Object id) {
+        SharedSessionContractImplementor session = isBranch() ? sessionOf(event) : null;
+        if (session == null) {
             return;
         }
         CacheLocks locks = CacheLocks.ofTransaction(session.getFactory());
@@ -113,9 +123,9 @@ public final class CacheListener
 
     private static void changed(AbstractCollectionEvent event) {
         // The collection events of a stateless session have no session.
-        SharedSessionContractImplementor session = event.getSession();
+        SharedSessionContractImplementor session = isBranch() ? sessionOf(event) : null;
         Object id = event.getAffectedOwnerIdOrNull();
-        if (!isBranch() || session == null || id == null) {
+        if (session == null || id == null) {
             return;
         }
         CacheLocks locks = CacheLocks.ofTransaction(session.getFactory());

@@ -12,15 +12,19 @@ import java.util.function.Supplier;
 import org.hibernate.SessionFactory;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
-import org.springframework.orm.jpa.hibernate.LocalSessionFactoryBean;
 
 /** Applies {@link CacheIntegrator} once to each Hibernate session factory that is a bean. */
 public final class CachePostProcessor implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
+
+    private static final Set<String> SESSION_FACTORY_BEANS = Set.of(
+            "org.springframework.orm.jpa.hibernate.LocalSessionFactoryBean",
+            "org.springframework.orm.hibernate5.LocalSessionFactoryBean");
 
     private final Set<SessionFactoryImplementor> registered =
             Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
@@ -37,8 +41,8 @@ public final class CachePostProcessor implements BeanPostProcessor, SmartInitial
     public Object postProcessAfterInitialization(Object bean, String name) {
         if (bean instanceof AbstractEntityManagerFactoryBean factory) {
             register(factory::getNativeEntityManagerFactory, factory.getBootstrapExecutor() != null);
-        } else if (bean instanceof LocalSessionFactoryBean factory) {
-            SessionFactory product = factory.getObject();
+        } else if (bean instanceof FactoryBean<?> factory && isLocalSessionFactoryBean(bean.getClass())) {
+            SessionFactory product = productOf(factory);
             register(() -> product, product != null && Proxy.isProxyClass(product.getClass()));
         } else if (bean instanceof EntityManagerFactoryInfo proxy) {
             register(proxy::getNativeEntityManagerFactory, true);
@@ -65,6 +69,20 @@ public final class CachePostProcessor implements BeanPostProcessor, SmartInitial
         };
         if (!mayBlock || !defer(registration)) {
             registration.run();
+        }
+    }
+
+    /** Compares names, because the class is in different packages in Spring 6 and 7. */
+    private static boolean isLocalSessionFactoryBean(@Nullable Class<?> type) {
+        return type != null
+                && (SESSION_FACTORY_BEANS.contains(type.getName()) || isLocalSessionFactoryBean(type.getSuperclass()));
+    }
+
+    private static @Nullable SessionFactory productOf(FactoryBean<?> factory) {
+        try {
+            return (SessionFactory) factory.getObject();
+        } catch (Exception e) {
+            throw new IllegalStateException("Could not get the session factory of " + factory, e);
         }
     }
 

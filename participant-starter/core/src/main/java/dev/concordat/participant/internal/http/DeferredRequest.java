@@ -50,11 +50,21 @@ final class DeferredRequest implements ClientHttpRequest {
 
     private ClientHttpResponse send(ClientHttpRequestFactory factory) throws IOException {
         ClientHttpRequest request = factory.createRequest(address, method);
-        request.getHeaders().addAll(headers);
+        headers.forEach(request.getHeaders()::addAll);
         request.getAttributes().putAll(attributes);
         byte[] bytes = body.toByteArray();
         if (bytes.length > 0 && request instanceof StreamingHttpOutputMessage streaming) {
-            streaming.setBody(bytes);
+            streaming.setBody(new StreamingHttpOutputMessage.Body() {
+                @Override
+                public void writeTo(OutputStream out) throws IOException {
+                    out.write(bytes);
+                }
+
+                @Override
+                public boolean repeatable() {
+                    return true;
+                }
+            });
         } else if (bytes.length > 0) {
             request.getBody().write(bytes);
         }

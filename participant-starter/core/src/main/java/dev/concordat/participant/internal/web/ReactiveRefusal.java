@@ -38,7 +38,7 @@ public final class ReactiveRefusal implements WebFilter {
     @Override
     public Mono<Void> filter(ServerWebExchange exchange, WebFilterChain chain) {
         HttpHeaders headers = exchange.getRequest().getHeaders();
-        if (headers.containsHeader(TransactionHeader.NAME)) {
+        if (headers.getFirst(TransactionHeader.NAME) != null) {
             exchange.getResponse().getHeaders().set(BranchesHeader.NAME, "");
             return send(exchange.getResponse(), REFUSAL);
         }

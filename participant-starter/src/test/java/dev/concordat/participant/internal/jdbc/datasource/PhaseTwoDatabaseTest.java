@@ -40,7 +40,7 @@ class PhaseTwoDatabaseTest {
     }
 
     private static Credentials login(PhaseTwoDatabase database) {
-        return pool(database).getCredentialsProvider().getCredentials();
+        return pool(database).getCredentials();
     }
 
     @Test

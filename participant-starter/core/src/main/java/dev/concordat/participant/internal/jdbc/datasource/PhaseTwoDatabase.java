@@ -24,12 +24,6 @@ public final class PhaseTwoDatabase implements AutoCloseable {
     private static final int USUAL_SIZE = 10;
     private static final String NAME = "concordat-phase-two";
 
-    /**
-     * With this system property, HikariCP takes the credentials from a subclass's {@code getUsername()} and {@code
-     * getPassword()}.
-     */
-    private static final String OVERRIDDEN_GETTERS = "com.zaxxer.hikari.legacy.supportUserPassDataSourceOverride";
-
     private final DataSource plain;
     private final DataSource dataSource;
     private final @Nullable HikariDataSource application;
@@ -42,10 +36,10 @@ public final class PhaseTwoDatabase implements AutoCloseable {
         this.plain = plain;
         if (plain.isWrapperFor(HikariDataSource.class)) {
             this.application = plain.unwrap(HikariDataSource.class);
-            this.own = new HikariDataSource();
+            this.own = new HikariCredentials.Pool(this::credentials);
             configure(own, application, size, patience);
             this.login = current();
-            own.setCredentialsProvider(this::credentials);
+
             this.dataSource = own;
         } else {
             LOG.warn(
@@ -85,15 +79,7 @@ public final class PhaseTwoDatabase implements AutoCloseable {
     }
 
     private @Nullable Credentials current() {
-        if (application == null) {
-            return null;
-        }
-        if (application.getCredentialsProvider() != null) {
-            return application.getCredentialsProvider().getCredentials();
-        }
-        return Boolean.getBoolean(OVERRIDDEN_GETTERS)
-                ? Credentials.of(application.getUsername(), application.getPassword())
-                : application.getCredentials();
+        return application == null ? null : HikariCredentials.of(application);
     }
 
     private @Nullable Credentials credentials() {

@@ -1,0 +1,32 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.propagation.RestClients;
+import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import org.springframework.boot.web.client.RestClientCustomizer;
+import org.springframework.boot.web.client.RestTemplateCustomizer;
+import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestTemplate;
+
+/**
+ * Adds the interceptor as the innermost one to all clients from Boot's builders, including HTTP interface groups. An
+ * outer interceptor that retries a call therefore gets a separate branch for each attempt.
+ */
+final class PropagatingRestClientCustomizer implements RestClientCustomizer, RestTemplateCustomizer {
+
+    private final BranchPropagationInterceptor interceptor;
+
+    /** Creates a customizer that adds this interceptor. */
+    PropagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
+        this.interceptor = interceptor;
+    }
+
+    @Override
+    public void customize(RestClient.Builder builder) {
+        builder.requestInterceptors(chain -> RestClients.insert(chain, interceptor));
+    }
+
+    @Override
+    public void customize(RestTemplate template) {
+        RestClients.customize(template, interceptor);
+    }
+}

@@ -1,0 +1,35 @@
+package dev.concordat.verification.boot35;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.verification.support.Linkage;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.util.ClassUtils;
+
+/** Checks the artifacts for applications, which are compiled against the newest Spring Boot, against 3.5. */
+class LinkageTest {
+
+    /** References that are never executed on this version. */
+    private static final Set<String> GUARDED = Set.of(
+            // Only in the override of the same method, which is new in Servlet 6.1.
+            "BranchesResponse lacks HttpServletResponseWrapper.sendRedirect(Ljava/lang/String;IZ)V",
+            // Only if HttpHeaders is not a Map.
+            "PortableHeaders lacks HttpHeaders.get(Ljava/lang/String;)Ljava/util/List;",
+            "PortableHeaders lacks HttpHeaders.remove(Ljava/lang/String;)Ljava/util/List;");
+
+    @Test
+    void everyClassLinks() throws IOException {
+        assertThat(SpringBootVersion.getVersion()).startsWith("3.5.");
+        assertThat(Linkage.problems("Jackson3Json", "HikariCredentials$Hikari7"))
+                .isSubsetOf(GUARDED);
+    }
+
+    @Test
+    void bringsNoSecondJackson() {
+        assertThat(ClassUtils.isPresent("tools.jackson.databind.ObjectMapper", null))
+                .isFalse();
+    }
+}

@@ -1,0 +1,25 @@
+package dev.concordat.verification.boot40;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.verification.support.Linkage;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.util.ClassUtils;
+
+/** Checks the artifacts for applications, which are compiled against the newest Spring Boot, against 4.0. */
+class LinkageTest {
+
+    @Test
+    void everyClassLinks() throws IOException {
+        assertThat(SpringBootVersion.getVersion()).startsWith("4.0.");
+        assertThat(Linkage.problems("Jackson2Json")).isEmpty();
+    }
+
+    @Test
+    void bringsNoSecondJackson() {
+        assertThat(ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", null))
+                .isFalse();
+    }
+}
