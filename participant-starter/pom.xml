@@ -318,13 +318,6 @@
   </build>
   <profiles>
     <profile>
-      <id>goals</id>
-      <properties>
-        <skipITs>false</skipITs>
-        <it.test>RoundTripsIT</it.test>
-      </properties>
-    </profile>
-    <profile>
       <id>mutation</id>
       <properties>
         <targetClasses>dev.concordat.participant.*</targetClasses>
