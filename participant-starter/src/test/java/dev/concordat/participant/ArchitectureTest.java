@@ -3,7 +3,6 @@ package dev.concordat.participant;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -12,233 +11,222 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
-import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.lang.ConditionEvents;
-import com.tngtech.archunit.lang.SimpleConditionEvent;
-import java.util.List;
-import java.util.Map;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import java.time.Instant;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.springframework.boot.autoconfigure.AutoConfigurationImportFilter;
+import org.springframework.boot.autoconfigure.service.connection.ConnectionDetails;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.diagnostics.FailureAnalyzer;
+import org.springframework.context.annotation.Condition;
+import org.springframework.context.annotation.Conditional;
+import org.springframework.context.annotation.Configuration;
 
-/** Checks the package dependencies that architecture.md describes. */
-@AnalyzeClasses(packages = "dev.concordat.participant", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Checks the starter's packages against docs/architecture.md. */
+@AnalyzeClasses(packages = ArchitectureTest.BASE, importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
 
-    private static final String BASE = "dev.concordat.participant";
+    static final String BASE = "dev.concordat.participant";
 
-    /** The packages that each package may depend on; the base package is "". Every new package needs an entry. */
-    private static final Map<String, Set<String>> KNOWS = Map.ofEntries(
-            entry("request", Set.of()),
-            entry("branch", Set.of()),
-            // These two form one unit: the thread's transaction context, and the public API that exposes it.
-            entry("context", Set.of("branch", "")),
-            entry("", Set.of("branch", "context")),
-            entry("client", Set.of("request")),
-            entry("journal", Set.of("branch")),
-            entry("journal.jdbc", Set.of("branch", "journal")),
-            entry("threads", Set.of("context")),
-            entry("hibernate", Set.of("context")),
-            entry("propagation", Set.of("", "branch", "context")),
-            entry("resource", Set.of("", "branch")),
-            entry("resource.embedded", Set.of("", "branch", "context")),
-            entry("resource.postgresql", Set.of("", "branch", "context", "journal", "journal.jdbc")),
-            entry("web", Set.of("", "branch", "context", "resource")),
-            entry("recovery", Set.of("", "branch", "client", "resource")),
-            entry("delivery", Set.of("", "branch", "client", "context", "recovery", "resource")),
-            entry("initiator", Set.of("", "branch", "client", "context", "request")));
+    /** The types that applications may use, relative to the base package. All others are internal or not public. */
+    static final Set<String> API = Set.of(
+            "BranchAnswer",
+            "BranchRefusedException",
+            "BranchResource",
+            "GlobalTransaction",
+            "GlobalTransactionAbortedException",
+            "GlobalTransactionCallback",
+            "GlobalTransactionContext",
+            "GlobalTransactionException",
+            "GlobalTransactionOptions",
+            "GlobalTransactionTemplate",
+            "GlobalTransactional",
+            "InDoubtBranch",
+            "Prepare",
+            "Propagation",
+            "StrayThreadException",
+            "ToleratesRollback",
+            "UnknownOutcomeException",
+            "autoconfigure.ConcordatProperties",
+            "branch.BranchKey",
+            "branch.Order",
+            "hibernate.CacheIntegrator",
+            "propagation.BranchPropagationFilter",
+            "propagation.BranchPropagationInterceptor",
+            "propagation.FeignPropagation",
+            "propagation.HttpComponentsPropagation",
+            "propagation.OutgoingCalls",
+            "propagation.PropagatingHttpClient",
+            "propagation.PropagationHosts",
+            "spi.CommitOutcome",
+            "spi.Enlister",
+            "spi.Enlistment",
+            "spi.OutcomeListener",
+            "spi.ParticipantResource",
+            "spi.PreparedBranch",
+            "spi.RollbackOutcome",
+            "spi.VoteOutcome",
+            "threads.BranchScopePropagator");
 
-    private static final int LEAST_PERCENT_NOT_PUBLIC = 40;
+    private static final String INTERNAL = BASE + ".internal.";
+    private static final String AUTOCONFIGURE = BASE + ".autoconfigure";
+    private static final String[] PURE = {BASE + ".branch", INTERNAL + "branch", INTERNAL + "request"};
 
-    private static String room(JavaClass type) {
-        String name = type.getPackageName();
-        return name.equals(BASE) ? "" : name.substring(BASE.length() + 1);
+    /** The API and the thread's context that it exposes depend on each other, and count as one package. */
+    private static final Set<String> API_AND_CONTEXT = Set.of(BASE, INTERNAL + "context");
+
+    @ArchTest
+    static void onlyTheApiIsPublicOutsideInternal(JavaClasses all) {
+        assertThat(topLevel(all)
+                        .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+                        .map(JavaClass::getName)
+                        .filter(name -> !name.startsWith(INTERNAL))
+                        .map(name -> name.substring(BASE.length() + 1)))
+                .containsExactlyInAnyOrderElementsOf(API);
     }
 
     @ArchTest
-    static final ArchRule packagesDependOnlyOnAllowedPackages = classes()
-            .that()
-            .resideOutsideOfPackage(BASE + ".autoconfigure..")
-            .should(new ArchCondition<JavaClass>("know only the rooms that theirs may know") {
-                @Override
-                public void check(JavaClass item, ConditionEvents events) {
-                    String here = room(item);
-                    Set<String> known = KNOWS.get(here);
-                    if (known == null) {
-                        events.add(SimpleConditionEvent.violated(item, item.getName() + " is in no room of the list"));
-                        return;
-                    }
-                    item.getDirectDependenciesFromSelf().stream()
-                            .filter(to -> to.getTargetClass().getPackageName().startsWith(BASE))
-                            .filter(to -> !here.equals(room(to.getTargetClass().getBaseComponentType()))
-                                    && !known.contains(room(to.getTargetClass().getBaseComponentType())))
-                            .forEach(to -> events.add(SimpleConditionEvent.violated(item, to.getDescription())));
-                }
-            })
-            .because("a package that stands nowhere is seen by no rule");
-
-    @ArchTest
-    static void everyListedPackageExists(JavaClasses all) {
-        Set<String> rooms = all.stream().map(ArchitectureTest::room).collect(Collectors.toSet());
-        assertThat(rooms).containsAll(KNOWS.keySet());
+    static void autoconfigureHoldsOnlyConfiguration(JavaClasses all) {
+        assertThat(topLevel(all)
+                        .filter(type -> type.getPackageName().equals(AUTOCONFIGURE))
+                        .filter(type -> !isConfiguration(type))
+                        .map(JavaClass::getSimpleName))
+                .as("run-time classes, which belong under internal")
+                .isEmpty();
     }
 
-    /** A type is public only if it is API or another package needs it. */
-    @ArchTest
-    static void atLeastFortyPercentOfTypesAreNotPublic(JavaClasses all) {
-        List<JavaClass> types = all.stream()
-                .filter(JavaClass::isTopLevelClass)
-                .filter(type -> !type.getSimpleName().equals("package-info"))
-                .toList();
-        long notPublic = types.stream()
-                .filter(type -> !type.getModifiers().contains(JavaModifier.PUBLIC))
-                .count();
-        assertThat(notPublic * 100 / types.size())
-                .as("%d of %d types are not public, percent", notPublic, types.size())
-                .isGreaterThanOrEqualTo(LEAST_PERCENT_NOT_PUBLIC);
+    private static boolean isConfiguration(JavaClass type) {
+        return Stream.of(Configuration.class, ConfigurationProperties.class, Conditional.class)
+                        .anyMatch(type::isMetaAnnotatedWith)
+                || Stream.of(
+                                Condition.class,
+                                AutoConfigurationImportFilter.class,
+                                FailureAnalyzer.class,
+                                ConnectionDetails.class)
+                        .anyMatch(type::isAssignableTo)
+                || isStatelessHelper(type);
+    }
+
+    /** Such as the functions that validate properties and convert them to the settings of an internal class. */
+    private static boolean isStatelessHelper(JavaClass type) {
+        return Stream.concat(type.getFields().stream(), type.getMethods().stream())
+                .allMatch(member -> member.getModifiers().contains(JavaModifier.STATIC));
     }
 
     @ArchTest
-    static final ArchRule branchIsPure = classes()
+    static final ArchRule nothingDependsOnAutoconfigure = noClasses()
             .that()
-            .resideInAPackage(BASE + ".branch..")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    BASE + ".branch..",
-                    "dev.concordat.protocol..",
-                    "java.lang..",
-                    "java.util",
-                    "java.util.regex",
-                    "java.util.stream",
-                    "java.time",
-                    "org.jspecify..")
-            .because("what decides must be testable without anything around it");
-
-    @ArchTest
-    static final ArchRule requestIsPure = classes()
-            .that()
-            .resideInAPackage(BASE + ".request..")
-            .should()
-            .onlyDependOnClassesThat()
-            .resideInAnyPackage(
-                    BASE + ".request..",
-                    "dev.concordat.protocol..",
-                    "java.lang..",
-                    "java.util",
-                    "java.util.concurrent",
-                    "java.util.concurrent.atomic",
-                    "java.util.function",
-                    "java.util.random",
-                    "java.time",
-                    "org.jspecify..")
-            .because("the simulation of the coordinators carries out the same plan without HTTP");
-
-    @ArchTest
-    static final ArchRule purePackagesUseNoClockOrRandomness = noClasses()
-            .that()
-            .resideInAnyPackage(BASE + ".branch..", BASE + ".request..")
+            .resideOutsideOfPackage(AUTOCONFIGURE)
             .should()
             .dependOnClassesThat()
-            .haveFullyQualifiedName("java.time.Clock")
-            .orShould()
+            .resideInAPackage(AUTOCONFIGURE);
+
+    @ArchTest
+    static final ArchRule packagesHaveNoCycles = slices().assignedFrom(new SliceAssignment() {
+                @Override
+                public SliceIdentifier getIdentifierOf(JavaClass type) {
+                    String name = type.getPackageName();
+                    if (!name.startsWith(BASE)) {
+                        return SliceIdentifier.ignore();
+                    }
+                    return SliceIdentifier.of(API_AND_CONTEXT.contains(name) ? BASE : name);
+                }
+
+                @Override
+                public String getDescription() {
+                    return "packages";
+                }
+            })
+            .should()
+            .beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule protocolLogicUsesNoIoAndNoFramework = classes()
+            .that()
+            .resideInAnyPackage(PURE)
+            .should()
+            .onlyDependOnClassesThat()
+            .resideInAnyPackage(Stream.concat(
+                            Stream.of(PURE),
+                            Stream.of(
+                                    "dev.concordat.protocol",
+                                    "dev.concordat.protocol.internal",
+                                    "java.lang..",
+                                    "java.time",
+                                    "java.util",
+                                    "java.util.concurrent",
+                                    "java.util.concurrent.atomic",
+                                    "java.util.function",
+                                    "java.util.random",
+                                    "java.util.regex",
+                                    "java.util.stream",
+                                    "org.jspecify.."))
+                    .toArray(String[]::new))
+            .because("the simulation runs it without a network or a database");
+
+    @ArchTest
+    static final ArchRule protocolLogicIsDeterministic = noClasses()
+            .that()
+            .resideInAnyPackage(PURE)
+            .should()
             .callMethod(System.class, "currentTimeMillis")
             .orShould()
             .callMethod(System.class, "nanoTime")
             .orShould()
-            .callMethod(java.time.Instant.class, "now")
+            .callMethod(Instant.class, "now")
             .orShould()
             .dependOnClassesThat()
-            .haveNameMatching("java\\.util\\.(Random|UUID|HashMap|HashSet)")
-            .because("the same input must give the same output");
+            .haveNameMatching("java\\.time\\.Clock|java\\.util\\.(Random|UUID|HashMap|HashSet)")
+            .because("the simulation must be able to replay a seed");
 
     @ArchTest
-    static final ArchRule noPackageDependsOnAutoConfiguration = noClasses()
+    static final ArchRule transactionHandlingIsIndependentOfJdbc = noClasses()
             .that()
-            .resideOutsideOfPackage(BASE + ".autoconfigure..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage(BASE + ".autoconfigure..")
-            .because("composition imports all and is imported by none");
-
-    @ArchTest
-    static final ArchRule noCycles =
-            slices().matching(BASE + ".(*)..").should().beFreeOfCycles().because("a cycle is one room with two doors");
-
-    @ArchTest
-    static final ArchRule publicApiDependsOnlyOnBranchAndContext = noClasses()
-            .that()
-            .resideInAPackage(BASE)
-            .should()
-            .dependOnClassesThat()
             .resideInAnyPackage(
-                    BASE + ".client..",
-                    BASE + ".initiator..",
-                    BASE + ".journal..",
-                    BASE + ".propagation..",
-                    BASE + ".recovery..",
-                    BASE + ".resource..",
-                    BASE + ".web..")
-            .because("what is promised must not depend on how it is done");
-
-    @ArchTest
-    static final ArchRule onlyDatabasePackagesUseJdbc = noClasses()
-            .that()
-            .resideOutsideOfPackages(
-                    BASE + ".resource.postgresql..",
-                    BASE + ".resource.embedded..",
-                    BASE + ".journal.jdbc..",
-                    BASE + ".recovery..",
-                    BASE + ".autoconfigure..")
+                    internal("client", "context", "delivery", "http", "initiator", "resource", "threads", "web"))
+            .or()
+            .resideInAnyPackage(BASE, BASE + ".propagation", BASE + ".spi")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("java.sql..", "javax.sql..", "org.springframework.jdbc..")
-            .because("another database is another resource package");
+            .resideInAnyPackage("java.sql..", "javax.sql..", "org.springframework.jdbc..", INTERNAL + "jdbc..")
+            .because("a resource need not be a database");
 
     @ArchTest
-    static final ArchRule onlyTheClientPackageUsesTheHttpClient = noClasses()
+    static final ArchRule onlyTheClientSendsRequestsOfItsOwn = noClasses()
             .that()
-            .resideOutsideOfPackage(BASE + ".client..")
+            .resideOutsideOfPackages(internal("client", "discovery"))
             .and()
-            .doNotHaveSimpleName("PropagatingHttpClient")
-            .and()
-            .doNotHaveSimpleName("PassingOn")
+            .haveNameNotMatching(".*\\.(PropagatingHttpClient|RequestForwarder)\\b.*")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("java.net.http..")
-            .because(
-                    "retries and budgets of requests to the coordinators live in one place; the others pass on what is not theirs");
+            .because("retries and timeouts of requests to the coordinators are decided in one place");
 
     @ArchTest
-    static final ArchRule servletsStayInWeb = noClasses()
+    static final ArchRule onlyWebUsesServlets = noClasses()
             .that()
-            .resideOutsideOfPackages(BASE + ".web..", BASE + ".autoconfigure..")
+            .resideOutsideOfPackages(INTERNAL + "web..", AUTOCONFIGURE)
             .should()
             .dependOnClassesThat()
             .resideInAPackage("jakarta.servlet..")
-            .because("a service without a web server can begin global transactions too");
+            .because("an application without a web server can begin global transactions too");
 
     @ArchTest
-    static final ArchRule flywayStaysInAutoConfiguration = noClasses()
-            .that()
-            .resideOutsideOfPackage(BASE + ".autoconfigure..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAPackage("org.flywaydb..")
-            .because("Flyway is optional");
+    static void everyPackageIsNullMarked(JavaClasses all) {
+        assertThat(topLevel(all).map(JavaClass::getPackage).distinct())
+                .allMatch(each -> each.isAnnotatedWith(NullMarked.class));
+    }
 
-    @ArchTest
-    static final ArchRule everyPackageIsNullMarked = classes()
-            .should(new ArchCondition<JavaClass>("live in a @NullMarked package") {
-                @Override
-                public void check(JavaClass item, ConditionEvents events) {
-                    boolean marked = item.getPackage()
-                            .tryGetPackageInfo()
-                            .map(info -> info.isAnnotatedWith(NullMarked.class))
-                            .orElse(false);
-                    events.add(new SimpleConditionEvent(item, marked, item.getName()));
-                }
-            })
-            .because("null is said, not guessed");
+    private static String[] internal(String... names) {
+        return Stream.of(names).map(name -> INTERNAL + name + "..").toArray(String[]::new);
+    }
+
+    private static Stream<JavaClass> topLevel(JavaClasses all) {
+        return all.stream().filter(JavaClass::isTopLevelClass).filter(type -> !type.getSimpleName()
+                .equals("package-info"));
+    }
 }

@@ -60,6 +60,35 @@ public record TransactionView(
                 null);
     }
 
+    /** Creates a view without {@code summary} and {@code trace}. */
+    public TransactionView(
+            String transaction,
+            @Nullable String name,
+            String status,
+            @Nullable String decision,
+            @Nullable String reason,
+            Instant createdAt,
+            @Nullable Instant deadline,
+            @Nullable Instant decidedAt,
+            @Nullable Instant completedAt,
+            List<BranchView> branches,
+            List<TimelineEvent> timeline) {
+        this(
+                transaction,
+                name,
+                status,
+                decision,
+                reason,
+                createdAt,
+                deadline,
+                decidedAt,
+                completedAt,
+                branches,
+                timeline,
+                null,
+                null);
+    }
+
     public TransactionView {
         branches = List.copyOf(branches);
         timeline = List.copyOf(timeline);

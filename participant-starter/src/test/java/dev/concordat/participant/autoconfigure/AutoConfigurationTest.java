@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.internal.web.BranchContextFilter;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
+import dev.concordat.participant.internal.boot.ConcordatHealthIndicator;
 import dev.concordat.participant.internal.health.ParticipantHealth;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;

@@ -1,11 +1,9 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.http.NonRedirectingConnector;
+import dev.concordat.participant.internal.boot.NonRedirectingConnectorBuilder;
+import dev.concordat.participant.internal.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.propagation.BranchPropagationFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
-import java.util.Collection;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -13,9 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
-import org.springframework.boot.http.client.HttpRedirects;
 import org.springframework.boot.http.client.reactive.ClientHttpConnectorBuilder;
-import org.springframework.boot.http.client.reactive.ClientHttpConnectorSettings;
 import org.springframework.boot.web.client.RestTemplateBuilder;
 import org.springframework.boot.web.reactive.function.client.WebClientCustomizer;
 import org.springframework.context.annotation.Bean;
@@ -89,39 +85,12 @@ class ClientBuildersAutoConfiguration {
             return new BeanPostProcessor() {
                 @Override
                 public Object postProcessAfterInitialization(Object bean, String name) {
-                    return bean instanceof ClientHttpConnectorBuilder<?> builder && !(bean instanceof Steady)
-                            ? new Steady(builder)
+                    return bean instanceof ClientHttpConnectorBuilder<?> builder
+                                    && !(bean instanceof NonRedirectingConnectorBuilder)
+                            ? new NonRedirectingConnectorBuilder(builder)
                             : bean;
                 }
             };
-        }
-    }
-
-    /** Builds each connector in two variants: with the application's settings, and with redirects disabled. */
-    private record Steady(ClientHttpConnectorBuilder<?> builder)
-            implements ClientHttpConnectorBuilder<ClientHttpConnector> {
-
-        @Override
-        public ClientHttpConnector build(@Nullable ClientHttpConnectorSettings settings) {
-            ClientHttpConnector wanted = builder.build(settings);
-            ClientHttpConnectorSettings given = settings == null ? ClientHttpConnectorSettings.defaults() : settings;
-            if (given.redirects() == HttpRedirects.DONT_FOLLOW) {
-                return new NonRedirectingConnector(wanted, () -> wanted, false);
-            }
-            ClientHttpConnectorSettings still = given.withRedirects(HttpRedirects.DONT_FOLLOW);
-            return new NonRedirectingConnector(wanted, () -> builder.build(still), true);
-        }
-
-        @Override
-        public ClientHttpConnectorBuilder<ClientHttpConnector> withCustomizer(
-                Consumer<ClientHttpConnector> customizer) {
-            return new Steady(builder.withCustomizer(customizer::accept));
-        }
-
-        @Override
-        public ClientHttpConnectorBuilder<ClientHttpConnector> withCustomizers(
-                Collection<Consumer<ClientHttpConnector>> customizers) {
-            return new Steady(builder.withCustomizer(connector -> customizers.forEach(each -> each.accept(connector))));
         }
     }
 }

@@ -32,6 +32,11 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
         this.calls = calls;
     }
 
+    /** Creates an interceptor that propagates to these hosts. */
+    public BranchPropagationInterceptor(PropagationHosts hosts) {
+        this(new OutgoingCalls(hosts));
+    }
+
     @Override
     public ClientHttpResponse intercept(HttpRequest request, byte[] body, ClientHttpRequestExecution execution)
             throws IOException {

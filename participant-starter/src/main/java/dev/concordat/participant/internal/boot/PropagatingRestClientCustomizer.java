@@ -1,9 +1,9 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.boot;
 
 import dev.concordat.participant.internal.propagation.RestClients;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
-import org.springframework.boot.web.client.RestClientCustomizer;
-import org.springframework.boot.web.client.RestTemplateCustomizer;
+import org.springframework.boot.restclient.RestClientCustomizer;
+import org.springframework.boot.restclient.RestTemplateCustomizer;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestTemplate;
 
@@ -11,12 +11,12 @@ import org.springframework.web.client.RestTemplate;
  * Adds the interceptor as the innermost one to all clients from Boot's builders, including HTTP interface groups. An
  * outer interceptor that retries a call therefore gets a separate branch for each attempt.
  */
-final class PropagatingRestClientCustomizer implements RestClientCustomizer, RestTemplateCustomizer {
+public final class PropagatingRestClientCustomizer implements RestClientCustomizer, RestTemplateCustomizer {
 
     private final BranchPropagationInterceptor interceptor;
 
     /** Creates a customizer that adds this interceptor. */
-    PropagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
+    public PropagatingRestClientCustomizer(BranchPropagationInterceptor interceptor) {
         this.interceptor = interceptor;
     }
 

@@ -1,4 +1,4 @@
-package dev.concordat.participant.autoconfigure;
+package dev.concordat.participant.internal.boot;
 
 import dev.concordat.participant.internal.health.ParticipantHealth;
 import org.springframework.boot.actuate.health.AbstractHealthIndicator;
@@ -6,11 +6,11 @@ import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.Status;
 
 /** Adapts {@link ParticipantHealth} to the health API of Spring Boot 3. */
-final class ConcordatHealthIndicator extends AbstractHealthIndicator {
+public final class ConcordatHealthIndicator extends AbstractHealthIndicator {
 
     private final ParticipantHealth health;
 
-    ConcordatHealthIndicator(ParticipantHealth health) {
+    public ConcordatHealthIndicator(ParticipantHealth health) {
         super("Could not check the database");
         this.health = health;
     }

@@ -1,0 +1,39 @@
+package dev.concordat.participant.internal.boot;
+
+import dev.concordat.participant.internal.http.NonRedirectingRequestFactory;
+import java.util.Collection;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.http.client.ClientHttpRequestFactoryBuilder;
+import org.springframework.boot.http.client.HttpClientSettings;
+import org.springframework.boot.http.client.HttpRedirects;
+import org.springframework.http.client.ClientHttpRequestFactory;
+
+/** Builds each request factory in two variants: with the application's settings, and with redirects disabled. */
+public record NonRedirectingFactoryBuilder(ClientHttpRequestFactoryBuilder<?> builder)
+        implements ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> {
+
+    @Override
+    public ClientHttpRequestFactory build(@Nullable HttpClientSettings settings) {
+        ClientHttpRequestFactory wanted = builder.build(settings);
+        HttpClientSettings given = settings == null ? HttpClientSettings.defaults() : settings;
+        if (given.redirects() == HttpRedirects.DONT_FOLLOW) {
+            return new NonRedirectingRequestFactory(wanted, () -> wanted, false);
+        }
+        HttpClientSettings still = given.withRedirects(HttpRedirects.DONT_FOLLOW);
+        return new NonRedirectingRequestFactory(wanted, () -> builder.build(still), true);
+    }
+
+    @Override
+    public ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> withCustomizer(
+            Consumer<ClientHttpRequestFactory> customizer) {
+        return new NonRedirectingFactoryBuilder(builder.withCustomizer(customizer::accept));
+    }
+
+    @Override
+    public ClientHttpRequestFactoryBuilder<ClientHttpRequestFactory> withCustomizers(
+            Collection<Consumer<ClientHttpRequestFactory>> customizers) {
+        return new NonRedirectingFactoryBuilder(
+                builder.withCustomizer(factory -> customizers.forEach(each -> each.accept(factory))));
+    }
+}
