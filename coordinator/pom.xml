@@ -118,6 +118,26 @@
       <scope>runtime</scope>
     </dependency>
 
+    <!-- For registering in ZooKeeper. It uses Netty only for TLS, with the JDK's implementation. -->
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>3.9.4</version>
+      <exclusions>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-tcnative-boringssl-static</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- The compiler needs the annotations that ZooKeeper's classes refer to. -->
+    <dependency>
+      <groupId>com.github.spotbugs</groupId>
+      <artifactId>spotbugs-annotations</artifactId>
+      <version>4.9.3</version>
+      <scope>provided</scope>
+    </dependency>
+
     <!-- Parses the arguments of the operator commands; a node itself uses Spring's argument handling. -->
     <dependency>
       <groupId>info.picocli</groupId>

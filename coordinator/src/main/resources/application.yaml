@@ -84,6 +84,8 @@ logging:
     org.springframework.boot.SpringApplication: "off"
     org.springframework.boot.tomcat.servlet: "off"
     org.apache.ratis.util.LifeCycle: "off"
+    # Logs a stack trace for every connection attempt. The node reports a failing registry once.
+    org.apache.zookeeper: "off"
     # Warns that client certificates can be requested only in the initial handshake, which is when the node requests
     # them.
     org.apache.tomcat.util.net.SSLUtilBase: error

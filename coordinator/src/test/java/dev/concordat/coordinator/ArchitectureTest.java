@@ -60,6 +60,7 @@ class ArchitectureTest {
             Map.entry("observability", List.of("config")),
             Map.entry("dispatch", List.of("config")),
             Map.entry("deadline", List.of("config")),
+            Map.entry("discovery", List.of("config")),
             Map.entry("log.raft", List.of("config")),
             Map.entry(
                     "runtime",
@@ -77,7 +78,8 @@ class ArchitectureTest {
                             "config",
                             "cli")),
             Map.entry("security", List.of("web", "rest", "cluster", "history", "console", "dispatch", "config")),
-            Map.entry("loop", List.of("cluster", "console", "dispatch", "deadline", "history", "log.raft")),
+            Map.entry(
+                    "loop", List.of("discovery", "cluster", "console", "dispatch", "deadline", "history", "log.raft")),
             Map.entry("health", List.of("config", "log.raft", "observability", "runtime")),
             Map.entry("tls", List.of("config")),
             Map.entry(

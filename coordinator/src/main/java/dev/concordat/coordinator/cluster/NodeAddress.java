@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record NodeAddress(String node, @Nullable String url, String host, boolean tls) {
 
-    String urlAt(int port) {
+    /** Returns the URL of this node, given the port that its web server listens on. */
+    public String urlAt(int port) {
         return url == null ? (tls ? "https://" : "http://") + inUrl() + ":" + port : url;
     }
 

@@ -77,8 +77,8 @@ public record ConcordatProperties(
     /**
      * The services that participate in transactions.
      *
-     * @param allowedUrls Callback URLs that the node may call, as scheme://host[:port][/path]. Defaults to HTTP on
-     *     loopback.
+     * @param allowedUrls Callback URLs that the node may call, as scheme://host[:port][/path]. The host may be a
+     *     pattern *.suffix or a CIDR range. Defaults to HTTP on loopback.
      * @param sslBundle SSL bundle for HTTPS callbacks, with the client certificate and the participants' CA.
      */
     public record Participants(

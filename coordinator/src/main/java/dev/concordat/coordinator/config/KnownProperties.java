@@ -63,9 +63,9 @@ final class KnownProperties {
         checkOptions(environment);
     }
 
-    /** Ignoring one of these would leave the node unprotected or split the cluster. */
+    /** Ignoring one of these would leave the node unprotected or unregistered, or split the cluster. */
     private static boolean isCritical(String property) {
-        return property.matches("concordat\\.(security|raft|participants)\\..*");
+        return property.matches("concordat\\.(security|raft|participants|discovery)\\..*");
     }
 
     private static void checkOptions(ConfigurableEnvironment environment) {

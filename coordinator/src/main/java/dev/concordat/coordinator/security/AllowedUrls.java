@@ -1,12 +1,16 @@
 package dev.concordat.coordinator.security;
 
+import dev.concordat.protocol.internal.discovery.AddressRange;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +40,11 @@ public final class AllowedUrls {
             + "(?::(?<port>[1-9][0-9]{0,4}))?"
             + "(?<path>(?:/[A-Za-z0-9._~!$&'()*+,=:@-]+)*/?)");
 
+    /** An entry whose host is {@code *.suffix} or a CIDR range. Without a scheme it allows both. */
+    private static final Pattern WIDE = Pattern.compile("(?:(?<scheme>https?)://)?"
+            + "(?:\\*\\.(?<suffix>[a-z0-9.-]+)|(?<range>(?:[0-9.]+|\\[[0-9a-f:]+]|[0-9a-f]*:[0-9a-f]*:[0-9a-f:]*)/[0-9]{1,3}))"
+            + "(?<rest>[:/].*)?");
+
     private static final Pattern DOTS = Pattern.compile("/\\.{1,2}/");
 
     private static final Pattern LABELS =
@@ -48,21 +57,21 @@ public final class AllowedUrls {
     private static final Set<InetAddress> METADATA =
             Set.of(InetAddress.ofLiteral("fd00:ec2::254"), InetAddress.ofLiteral("100.100.100.200"));
 
-    private final List<Address> entries;
+    private final List<Entry> entries;
     private final Set<String> known = ConcurrentHashMap.newKeySet();
 
-    private AllowedUrls(List<Address> entries) {
+    private AllowedUrls(List<Entry> entries) {
         this.entries = List.copyOf(entries);
     }
 
     /**
      * Reads the configured entries, each {@code scheme://host[:port][/path]}: without a port any port is allowed,
-     * without a path any path.
+     * without a path any path. The host may be {@code *.suffix}, or a CIDR range such as {@code 10.0.0.0/8}.
      *
      * @throws IllegalArgumentException if an entry is not of that form; the message names the entry and the remedy
      */
     public static AllowedUrls of(List<String> entries) {
-        return new AllowedUrls(entries.stream().map(AllowedUrls::entry).toList());
+        return new AllowedUrls(entries.stream().flatMap(AllowedUrls::entries).toList());
     }
 
     /** Returns the allow-list for this machine only. */
@@ -135,21 +144,54 @@ public final class AllowedUrls {
         return true;
     }
 
-    private static Address entry(String text) {
+    private static Stream<Entry> entries(String text) {
         try {
+            Matcher wide = WIDE.matcher(text);
+            if (wide.matches()) {
+                return wide(wide).stream();
+            }
             Address address = parse(text);
             InetAddress literal = literal(address.host());
             if (literal != null && (literal.isAnyLocalAddress() || literal.isMulticastAddress())) {
                 throw new IllegalArgumentException("nothing can be called at that address");
             }
-            return address;
+            return Stream.of(new Entry(address, address.host()::equals));
         } catch (IllegalArgumentException malformed) {
             throw new IllegalArgumentException(
                     "concordat.participants.allowed-urls: '" + printable(text) + "' is not usable: "
                             + malformed.getMessage() + "; write scheme://host[:port][/path], for example"
-                            + " https://bank-a.example or http://127.0.0.1:8711",
+                            + " https://bank-a.example, https://*.bank.example, http://10.0.0.0/8:8711 or http://127.0.0.1:8711",
                     malformed);
         }
+    }
+
+    private static List<Entry> wide(Matcher form) {
+        String suffix = form.group("suffix");
+        if (suffix != null && literal(suffix) != null) {
+            throw new IllegalArgumentException("its suffix is an address");
+        }
+        Predicate<String> hosts =
+                suffix == null ? within(AddressRange.parse(form.group("range"))) : host -> host.endsWith("." + suffix);
+        String rest = "://" + Objects.requireNonNullElse(suffix, "range")
+                + Objects.requireNonNullElse(form.group("rest"), "");
+        return (form.group("scheme") == null ? Stream.of("http", "https") : Stream.of(form.group("scheme")))
+                .map(scheme -> new Entry(parse(scheme + rest), hosts))
+                .toList();
+    }
+
+    /**
+     * A range matches only addresses, never names. It excludes special addresses, so that a wide range does not open this
+     * machine or a metadata service; only a range of loopback addresses allows those.
+     */
+    private static Predicate<String> within(AddressRange range) {
+        boolean loopback = range.first().isLoopbackAddress();
+        if (!loopback && range.bits() >= Byte.SIZE && isSpecial(range.first())) {
+            throw new IllegalArgumentException("it is a range of special addresses, which must be allowed one by one");
+        }
+        return host -> {
+            InetAddress address = literal(host);
+            return address != null && range.contains(address) && (loopback || !isSpecial(address));
+        };
     }
 
     private static Address parse(String text) {
@@ -206,15 +248,26 @@ public final class AllowedUrls {
     }
 
     /**
+     * An entry of the allow-list.
+     *
+     * @param base supplies the scheme, port and path
+     */
+    private record Entry(Address base, Predicate<String> hosts) {
+
+        boolean covers(Address url) {
+            return hosts.test(url.host()) && base.coversApartFromHost(url);
+        }
+    }
+
+    /**
      * A parsed base URL.
      *
      * @param port -1 if none was given
      */
     private record Address(String scheme, String host, int port, String path) {
 
-        boolean covers(Address other) {
+        boolean coversApartFromHost(Address other) {
             return scheme.equals(other.scheme)
-                    && host.equals(other.host)
                     && (port == -1 || port == other.effectivePort())
                     && withSlash(other.path).startsWith(withSlash(path));
         }
