@@ -18,6 +18,7 @@ import org.springframework.boot.validation.autoconfigure.ValidationAutoConfigura
             "dev.concordat.coordinator.config",
             "dev.concordat.coordinator.console",
             "dev.concordat.coordinator.deadline",
+            "dev.concordat.coordinator.deadlock",
             "dev.concordat.coordinator.dispatch",
             "dev.concordat.coordinator.handbook",
             "dev.concordat.coordinator.history",

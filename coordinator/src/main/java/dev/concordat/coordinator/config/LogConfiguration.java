@@ -5,9 +5,9 @@ import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.history.Backlog;
 import dev.concordat.coordinator.log.ClusterMembership;
 import dev.concordat.coordinator.log.Halt;
-import dev.concordat.coordinator.log.LeaderRelay;
 import dev.concordat.coordinator.log.LogObserver;
 import dev.concordat.coordinator.log.ReplicatedLog;
+import dev.concordat.coordinator.log.SharedRelay;
 import dev.concordat.coordinator.log.raft.RaftOptions;
 import dev.concordat.coordinator.log.raft.RatisLog;
 import dev.concordat.coordinator.observability.MeteredLog;
@@ -96,9 +96,9 @@ class LogConfiguration {
         return new MeteredLog(opened.log(), registry);
     }
 
-    @Bean(destroyMethod = "")
-    LeaderRelay leaderRelay(OpenedLog opened) {
-        return opened.log().relay();
+    @Bean
+    SharedRelay sharedRelay(OpenedLog opened) {
+        return new SharedRelay(opened.log().relay());
     }
 
     @Bean

@@ -22,6 +22,7 @@ public enum CoordinatorMetric implements MeterDocumentation {
             Meter.Type.GAUGE,
             "Seconds since the oldest decision that some branch has not acknowledged; 0 if there is none",
             "seconds"),
+    DEADLOCKS("concordat.deadlocks", Meter.Type.COUNTER, "Deadlocks that this node has broken as the leader"),
     HAZARDS("concordat.branches.hazard", Meter.Type.GAUGE, "Branches that wait for an operator"),
     UNDECIDED(
             "concordat.branches.undecided",

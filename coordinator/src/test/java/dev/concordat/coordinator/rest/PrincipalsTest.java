@@ -125,6 +125,9 @@ class PrincipalsTest {
         String poll = "{\"participant\":\"bank-a\",\"channel\":\"i1\",\"slot\":0}";
         assertThat(as("bank-a", "POST", "/v1/polls", poll).status()).isEqualTo(200);
         assertThat(as("bank-b", "POST", "/v1/polls", poll).slug()).isEqualTo("forbidden");
+        assertThat(as("bank-b", "POST", "/v1/waits", "{\"participant\":\"bank-a\",\"source\":\"s\"}")
+                        .slug())
+                .isEqualTo("forbidden");
 
         JsonNode seen = as("bank-b", "GET", "/v1/participants", null).json().path("participants");
         assertThat(seen.valueStream().map(each -> each.path("participant").asString("")))

@@ -42,6 +42,8 @@ class SecurityMatrixTest {
             Map.entry("undecided", "--v"),
             Map.entry("participants", "-pv"),
             Map.entry("poll", "-p-"),
+            Map.entry("reportWaits", "-p-"),
+            Map.entry("deadlocks", "--v"),
             Map.entry("register", "-p-"),
             Map.entry("deregister", "-p-"),
             Map.entry("retry", "---"),

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.dispatch.poll;
 import dev.concordat.coordinator.dispatch.Gateway;
 import dev.concordat.coordinator.dispatch.http.GatewaySettings;
 import dev.concordat.coordinator.log.LeaderRelay;
+import dev.concordat.coordinator.log.SharedRelay;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.StateView;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -16,7 +17,8 @@ import org.springframework.context.event.ContextClosedEvent;
 class PollConfiguration {
 
     @Bean
-    LeaderChannels leaderChannels(AppliedFeed feed, LeaderRelay relay) {
+    LeaderChannels leaderChannels(AppliedFeed feed, SharedRelay shared) {
+        LeaderRelay relay = shared.of(SharedRelay.Topic.POLLS);
         Channels channels = new Channels();
         feed.subscribe(channels);
         LeaderChannels leader = new LeaderChannels(channels, relay);

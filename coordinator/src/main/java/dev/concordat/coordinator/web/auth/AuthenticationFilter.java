@@ -11,6 +11,7 @@ import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import dev.concordat.coordinator.web.request.FilterOrder;
 import dev.concordat.protocol.PollRequest;
+import dev.concordat.protocol.WaitsRequest;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -87,8 +88,9 @@ final class AuthenticationFilter extends OncePerRequestFilter {
         if (caller == null) {
             throw Callers.unknown();
         }
-        // Polls finish work that was already admitted: throttling them would keep locks held.
-        if (!request.getServletPath().equals(PollRequest.PATH)) {
+        // Polls and wait reports finish work that was already admitted: throttling them would keep locks held.
+        if (!request.getServletPath().equals(PollRequest.PATH)
+                && !request.getServletPath().equals(WaitsRequest.PATH)) {
             Callers.admit(caller, limit);
         }
     }

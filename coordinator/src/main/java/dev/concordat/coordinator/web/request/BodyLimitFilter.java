@@ -4,6 +4,7 @@ import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.PollRequest;
+import dev.concordat.protocol.WaitsRequest;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -47,7 +48,10 @@ final class BodyLimitFilter extends OncePerRequestFilter {
 
     /** An abort gets the larger limit too, because its reason can be a whole stack trace. */
     private static int limit(String path) {
-        return path.equals("/v1/outcomes") || path.equals(PollRequest.PATH) || path.endsWith("/abort")
+        return path.equals("/v1/outcomes")
+                        || path.equals(PollRequest.PATH)
+                        || path.equals(WaitsRequest.PATH)
+                        || path.endsWith("/abort")
                 ? Limits.MAX_OUTCOMES_BODY_BYTES
                 : Limits.MAX_BODY_BYTES;
     }

@@ -1,0 +1,48 @@
+package dev.concordat.coordinator.deadlock;
+
+import dev.concordat.coordinator.log.LeaderRelay;
+import dev.concordat.coordinator.log.SharedRelay;
+import dev.concordat.coordinator.loop.Loop;
+import dev.concordat.coordinator.observability.CoordinatorMetric;
+import dev.concordat.coordinator.runtime.AppliedFeed;
+import dev.concordat.coordinator.runtime.LogAccess;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.time.InstantSource;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Wires deadlock detection. */
+@Configuration(proxyBeanMethods = false)
+class DeadlockConfiguration {
+
+    /** How often the leader searches without a report, which finds the cycles that consist of transaction locks alone. */
+    private static final Duration INTERVAL = Duration.ofMillis(200);
+
+    @Bean
+    DeadlockDetector deadlockDetector(LogAccess log, AppliedFeed feed, InstantSource clock, MeterRegistry meters) {
+        DeadlockDetector detector = new DeadlockDetector(log::applied, log::apply, clock, System::nanoTime);
+        feed.subscribe(detector);
+        FunctionCounter.builder(CoordinatorMetric.DEADLOCKS.getName(), detector, DeadlockDetector::broken)
+                .description(CoordinatorMetric.DEADLOCKS.description())
+                .register(meters);
+        return detector;
+    }
+
+    @Bean
+    LeaderDeadlocks leaderDeadlocks(DeadlockDetector detector, SharedRelay shared) {
+        LeaderRelay relay = shared.of(SharedRelay.Topic.DEADLOCKS);
+        LeaderDeadlocks leader = new LeaderDeadlocks(detector, relay);
+        relay.serve(leader::serve);
+        return leader;
+    }
+
+    @Bean(destroyMethod = "close")
+    Loop deadlockSearch(DeadlockDetector detector) {
+        return Loop.start(Thread.ofVirtual().name("deadlocks"), () -> {
+            Thread.sleep(INTERVAL);
+            detector.detect();
+        });
+    }
+}

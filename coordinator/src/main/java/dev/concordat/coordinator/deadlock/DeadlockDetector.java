@@ -1,0 +1,173 @@
+package dev.concordat.coordinator.deadlock;
+
+import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.runtime.AppliedListener;
+import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Decided;
+import dev.concordat.coordinator.transaction.Effect;
+import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.DeadlockView;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.WaitsRequest;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Breaks deadlocks while this node is the leader. Its graph lives only in memory: instances repeat their reports, so a
+ * new leader has it again within a fraction of a second. A wrong edge can cost an abort, never atomicity. Thread-safe.
+ */
+final class DeadlockDetector implements AppliedListener {
+
+    private static final Logger LOGGER = LoggerFactory.getLogger(DeadlockDetector.class);
+    private static final int RECENT = 100;
+
+    /** Longer than a victim's instances need to report again. */
+    private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
+
+    private final Supplier<CoordinatorState> state;
+    private final Function<Command, Reply> log;
+    private final InstantSource clock;
+    private final LongSupplier nanos;
+
+    /** Guards the graph, the victims and the recent deadlocks. It is not held while an abort is written. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    /** Held during a round of detection, so that one victim is chosen at a time. */
+    private final ReentrantLock round = new ReentrantLock();
+
+    private final WaitGraph graph = new WaitGraph();
+    private final Map<String, Victim> victims = new LinkedHashMap<>();
+    private final Deque<DeadlockView> recent = new ArrayDeque<>();
+    private final AtomicLong broken = new AtomicLong();
+    private volatile boolean leads;
+
+    private record Victim(DeadlockView deadlock, long nanos) {}
+
+    DeadlockDetector(
+            Supplier<CoordinatorState> state, Function<Command, Reply> log, InstantSource clock, LongSupplier nanos) {
+        this.state = state;
+        this.log = log;
+        this.clock = clock;
+        this.nanos = nanos;
+    }
+
+    boolean leads() {
+        return leads;
+    }
+
+    /** Adds a report, and returns the deadlocks whose victims have a wait in it. */
+    List<DeadlockView> report(WaitsRequest request) {
+        locked(() -> {
+            graph.add(request, nanos.getAsLong());
+            return request;
+        });
+        if (!request.waits().isEmpty()) {
+            detect();
+        }
+        return locked(() -> request.waits().stream()
+                .flatMap(wait -> Stream.ofNullable(victims.get(wait.transaction())))
+                .map(Victim::deadlock)
+                .distinct()
+                .toList());
+    }
+
+    /** Returns the latest deadlocks that this node has broken, newest first. */
+    List<DeadlockView> recent() {
+        return locked(() -> List.copyOf(recent));
+    }
+
+    long broken() {
+        return broken.get();
+    }
+
+    /** Aborts one victim of each confirmed cycle. Returns immediately if another thread is doing that. */
+    void detect() {
+        if (!leads || !round.tryLock()) {
+            return;
+        }
+        try {
+            locked(this::deadlocks).forEach(this::abortVictim);
+        } finally {
+            round.unlock();
+        }
+    }
+
+    private List<Cycle> deadlocks() {
+        long now = nanos.getAsLong();
+        victims.values().removeIf(victim -> now - victim.nanos() > VICTIM_RETENTION.toNanos());
+        CoordinatorState applied = state.get();
+        return graph.deadlocks(
+                applied.locks().waits(),
+                id -> victims.containsKey(id.value()) || applied.table().find(id) instanceof Decided,
+                now);
+    }
+
+    private void abortVictim(Cycle cycle) {
+        WaitEdge wait = cycle.victim();
+        DeadlockView deadlock = new DeadlockView(wait.waiter().value(), cycle.describe(), clock.instant());
+        // Only its own cluster may decide a transaction. Without an entry, the failed statement makes the initiator
+        // abort.
+        if (!wait.isForeign() && state.get().nodes().level() >= FeatureLevels.neededByLocks()) {
+            abort(wait.waiter(), deadlock.cycle());
+        }
+        broken.incrementAndGet();
+        LOGGER.atWarn()
+                .addKeyValue("victim", deadlock.victim())
+                .addKeyValue("cycle", deadlock.cycle())
+                .log("Aborted a transaction to break a deadlock");
+        locked(() -> {
+            recent.addFirst(deadlock);
+            if (recent.size() > RECENT) {
+                recent.removeLast();
+            }
+            return victims.put(deadlock.victim(), new Victim(deadlock, nanos.getAsLong())) == null;
+        });
+    }
+
+    /** The abort lists the blocking branches, so that they are rolled back even if the initiator is gone. */
+    private void abort(TransactionId victim, String cycle) {
+        List<BranchSpec> blocking = locked(() -> graph.blockingBranches(victim));
+        if (log.apply(new Command.DecideAbort(victim, AbortReason.DEADLOCK, cycle, blocking)) instanceof Reply.Rejected
+                && !blocking.isEmpty()) {
+            var unused = log.apply(new Command.DecideAbort(victim, AbortReason.DEADLOCK, cycle, List.of()));
+        }
+    }
+
+    private <T> T locked(Supplier<T> work) {
+        lock.lock();
+        try {
+            return work.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    @Override
+    public void applied(List<Effect> effects, CoordinatorState after) {}
+
+    @Override
+    public void leading(CoordinatorState applied) {
+        leads = true;
+    }
+
+    @Override
+    public void notLeading() {
+        leads = false;
+    }
+}

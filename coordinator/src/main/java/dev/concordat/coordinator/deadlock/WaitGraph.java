@@ -1,0 +1,143 @@
+package dev.concordat.coordinator.deadlock;
+
+import dev.concordat.coordinator.transaction.BranchSpec;
+import dev.concordat.coordinator.transaction.LockWait;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.WaitsRequest.Hold;
+import dev.concordat.protocol.WaitsRequest.Wait;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The waits that instances have reported and those for transaction locks. It does no I/O. Not thread-safe. */
+final class WaitGraph {
+
+    /** How long a report counts. Instances repeat theirs several times within this period. */
+    static final Duration MAX_AGE = Duration.ofSeconds(1);
+
+    private static final int MAX_SOURCES = 10_000;
+
+    private final Map<String, Report> reports = new LinkedHashMap<>();
+    private Map<LockWait, Long> lockWaits = Map.of();
+    private long sequence;
+
+    /** The latest report of a source, with the sequence number at which each of its items was first reported. */
+    private record Report(
+            String participant, Map<Wait, Long> waits, Map<Hold, Long> holds, long previous, long latest, long nanos) {}
+
+    private record Holder(TransactionId transaction, Sighting seen) {}
+
+    /** Replaces the previous report of the same source. */
+    void add(WaitsRequest request, long nanos) {
+        expire(nanos);
+        String source = request.participant() + "/" + request.source();
+        Report before = reports.remove(source);
+        if (reports.size() >= MAX_SOURCES
+                || (request.waits().isEmpty() && request.holds().isEmpty())) {
+            return;
+        }
+        sequence++;
+        reports.put(
+                source,
+                new Report(
+                        request.participant(),
+                        since(request.waits(), before == null ? Map.of() : before.waits()),
+                        since(request.holds(), before == null ? Map.of() : before.holds()),
+                        before == null ? 0 : before.latest(),
+                        sequence,
+                        nanos));
+    }
+
+    private <T> Map<T, Long> since(List<T> items, Map<T, Long> before) {
+        Map<T, Long> first = new LinkedHashMap<>();
+        items.forEach(item -> first.put(item, before.getOrDefault(item, sequence)));
+        return first;
+    }
+
+    private void expire(long nanos) {
+        // Reports are in the order of arrival.
+        Iterator<Report> oldest = reports.values().iterator();
+        while (oldest.hasNext() && nanos - oldest.next().nanos() > MAX_AGE.toNanos()) {
+            oldest.remove();
+        }
+    }
+
+    /**
+     * Returns the confirmed cycles.
+     *
+     * @param locks the waits for transaction locks at this moment
+     * @param isEnding whether a transaction is decided or a victim, so that it will release its locks
+     */
+    List<Cycle> deadlocks(List<LockWait> locks, Predicate<TransactionId> isEnding, long nanos) {
+        expire(nanos);
+        sequence++;
+        lockWaits = since(locks, lockWaits);
+        List<WaitEdge> edges = new ArrayList<>();
+        lockWaits.forEach((wait, from) -> edges.add(new WaitEdge(
+                wait.waiter(), wait.holder(), "the lock '" + wait.lock() + "'", false, new Sighting(from, sequence))));
+        Map<String, Holder> sessions = sessions();
+        reports.values().forEach(report -> report.waits()
+                .forEach((wait, from) -> edge(report, wait, new Sighting(from, report.previous()), sessions)
+                        .ifPresent(edges::add)));
+        edges.removeIf(edge ->
+                edge.waiter().equals(edge.holder()) || isEnding.test(edge.waiter()) || isEnding.test(edge.holder()));
+        return Cycle.among(edges).stream().filter(Cycle::isConfirmed).toList();
+    }
+
+    private Map<String, Holder> sessions() {
+        Map<String, Holder> sessions = new HashMap<>();
+        reports.values().forEach(report -> report.holds()
+                .forEach((hold, from) -> sessions.put(
+                        hold.session(),
+                        new Holder(new TransactionId(hold.transaction()), new Sighting(from, report.previous())))));
+        return sessions;
+    }
+
+    private static Optional<WaitEdge> edge(Report report, Wait wait, Sighting seen, Map<String, Holder> sessions) {
+        TransactionId waiter = new TransactionId(wait.transaction());
+        String resource = Objects.requireNonNullElse(wait.tables(), "a database lock") + " in " + report.participant();
+        boolean isForeign = wait.cluster() != null;
+        if (wait.holder() != null) {
+            return Optional.of(new WaitEdge(waiter, new TransactionId(wait.holder()), resource, isForeign, seen));
+        }
+        return Optional.ofNullable(sessions.get(wait.session()))
+                .map(holder ->
+                        new WaitEdge(waiter, holder.transaction(), resource, isForeign, seen.and(holder.seen())));
+    }
+
+    private static @Nullable BranchSpec prepared(Wait wait) {
+        return wait.holderBranch() == null || wait.holderParticipant() == null
+                ? null
+                : new BranchSpec(
+                        new BranchId(wait.holderBranch()),
+                        new ParticipantName(wait.holderParticipant()),
+                        null,
+                        Vote.PREPARED);
+    }
+
+    /** Returns the prepared branches of a transaction that reported statements wait for. */
+    List<BranchSpec> blockingBranches(TransactionId holder) {
+        Map<BranchId, BranchSpec> branches = new TreeMap<>();
+        reports.values().stream()
+                .flatMap(report -> report.waits().keySet().stream())
+                .filter(wait -> holder.value().equals(wait.holder()))
+                .flatMap(wait -> Stream.ofNullable(prepared(wait)))
+                .forEach(branch -> branches.putIfAbsent(branch.branch(), branch));
+        return branches.values().stream().limit(Limits.MAX_BRANCHES).toList();
+    }
+}
