@@ -80,6 +80,9 @@ final class RunningNode implements AutoCloseable {
                 "--server.port=0", "--concordat.data-dir=" + directory, "--spring.autoconfigure.exclude=" + STARTER));
         all.addAll(List.of(arguments));
         SpringApplication application = new SpringApplication(CoordinatorApplication.class);
+        application.setInitializers(application.getInitializers().stream()
+                .filter(initializer -> !initializer.getClass().getName().startsWith("dev.concordat.participant."))
+                .toList());
         application.addInitializers(context -> hideTestParameters(context.getEnvironment()));
         return new RunningNode(application.run(all.toArray(String[]::new)));
     }
