@@ -77,6 +77,21 @@
       <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- These write the class paths for BootLinesIT; declared only so that Maven builds them first. -->
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-boot35</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-verification-boot40</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+    </dependency>
     <!-- Runs as a separate jar; declared only so that Maven builds it first. -->
     <dependency>
       <groupId>dev.concordat</groupId>

@@ -173,17 +173,11 @@
     </plugins>
   </build>
   <profiles>
-    <!-- Profiles of the root POM that run no unit tests. -->
+    <!-- As in the root POM. -->
     <profile>
       <id>demo</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>
-      </properties>
-    </profile>
-    <profile>
-      <id>long</id>
-      <properties>
-        <skip.unit.tests>true</skip.unit.tests>
       </properties>
     </profile>
   </profiles>
