@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.branch.PreparePlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
@@ -628,7 +629,8 @@ final class Service {
             }
             List<RecoveryPlan.Waiting> found =
                     database.inDoubt().stream().map(this::waiting).toList();
-            RecoveryPlan plan = new RecoveryPlan(name, found, since, world.agenda.nanos(), bounds);
+            RecoveryPlan plan =
+                    new RecoveryPlan(name, OwningCluster.STANDARD, found, since, world.agenda.nanos(), bounds);
             follow(plan, plan.start());
         }
 

@@ -12,13 +12,17 @@ public final class ClusterIds {
 
     private ClusterIds() {}
 
+    public static boolean isValid(String id) {
+        return FORM.matcher(id).matches();
+    }
+
     /**
      * Returns the id.
      *
      * @throws IllegalArgumentException if it is malformed
      */
     public static String check(String id) {
-        if (!FORM.matcher(id).matches()) {
+        if (!isValid(id)) {
             throw new IllegalArgumentException("a cluster id is 1 to 63 letters, digits, hyphens and underscores");
         }
         return id;

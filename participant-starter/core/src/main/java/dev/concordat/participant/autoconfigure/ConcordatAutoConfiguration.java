@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.discovery.NodeSources;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
@@ -44,7 +45,7 @@ import org.springframework.util.function.SingletonSupplier;
 @AutoConfiguration
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @EnableConfigurationProperties(ConcordatProperties.class)
-@Import({DiscoveryConfiguration.class, LockConfiguration.class})
+@Import({DiscoveryConfiguration.class, LockConfiguration.class, ClustersConfiguration.class})
 class ConcordatAutoConfiguration {
 
     @Bean
@@ -113,7 +114,7 @@ class ConcordatAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean
     GlobalTransactionTemplate globalTransactionTemplate(
-            ObjectProvider<CoordinatorClient> coordinators,
+            Clusters clusters,
             CoordinatorServiceProperties service,
             ConcordatProperties properties,
             Identity identity,
@@ -128,8 +129,10 @@ class ConcordatAutoConfiguration {
         if (properties.coordinator().urls().isEmpty() && !service.isSet() && isIdle(takingPart)) {
             return new UnsettledTransactionTemplate("No coordinator is configured. Set concordat.coordinator.urls.");
         }
+        // Creating the client validates its settings, which must not wait for the first commit.
+        clusters.defaultCluster().client();
         return new CoordinatedTransactionTemplate(
-                        coordinators.getObject(),
+                        clusters,
                         new InitiatorSettings(
                                 identity.participant(),
                                 properties.timeout(),

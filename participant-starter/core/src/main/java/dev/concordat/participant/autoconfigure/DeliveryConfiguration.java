@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.initiator.OwnBranches;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -10,8 +10,8 @@ import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.LeaseTerms;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.recovery.ClusterRecovery;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
-import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
@@ -60,6 +60,21 @@ class DeliveryConfiguration {
                 properties.participant().leaseTtl());
     }
 
+    @Bean
+    ClusterRecovery concordatClusterRecovery(
+            Identity identity,
+            ResourceRouter resource,
+            Clusters clusters,
+            PhaseTwo phaseTwo,
+            ConcordatProperties properties) {
+        return new ClusterRecovery(
+                identity.participant(),
+                resource,
+                clusters,
+                phaseTwo,
+                properties.recovery().grace());
+    }
+
     @Bean(LIFECYCLE)
     ParticipantLifecycle concordatParticipantLifecycle(
             ConfigurableApplicationContext context,
@@ -68,7 +83,8 @@ class DeliveryConfiguration {
             ResourceRouter resource,
             PhaseTwo phaseTwo,
             LeaseTerms terms,
-            ObjectProvider<CoordinatorClient> clients,
+            Clusters clusters,
+            ClusterRecovery recovery,
             ObjectProvider<ObservationRegistry> observations,
             ConcordatProperties properties,
             Identity identity,
@@ -80,43 +96,38 @@ class DeliveryConfiguration {
             return new ParticipantLifecycle(context, databases, contact, () -> {}, () -> null, () -> {}, interval);
         }
         outliveDataSources(context.getBeanFactory());
-        CoordinatorClient coordinators = clients.getObject();
+        // Creating the client validates its settings.
+        clusters.defaultCluster().client();
         ObservationRegistry registry = observations.getIfUnique(() -> ObservationRegistry.NOOP);
         Delivery.Settings settings = new Delivery.Settings(
-                properties.clusterId(),
                 identity.participant(),
                 Stream.of(identity.instance(), identity.life()).distinct().toList(),
                 identity.life(),
                 properties.participant().leaseInterval(),
                 properties.participant().drain());
-        InDoubtResolver resolver = new InDoubtResolver(
-                identity.participant(),
-                resource,
-                coordinators,
-                phaseTwo,
-                properties.recovery().grace());
         ParticipantLifecycle lifecycle = new ParticipantLifecycle(
                 context,
                 databases,
                 contact,
-                resolver::run,
+                recovery::run,
                 () -> new Delivery(
                         settings,
-                        new Lease(
-                                coordinators,
-                                contact,
-                                settings.cluster(),
+                        clusters,
+                        cluster -> new Lease(
+                                cluster.client(),
+                                contact.of(cluster.owner(true)),
+                                cluster.id(),
                                 settings.participant(),
                                 settings.names(),
                                 terms),
-                        coordinators,
                         resource,
                         phaseTwo,
                         registry),
                 terms::applicationStarted,
                 interval);
-        resolver.onLate(() -> lifecycle.ifRunning(Delivery::orderIsLate));
-        resolver.onFinished(() -> lifecycle.ifRunning(Delivery::callbackMissed));
+        recovery.listen(
+                cluster -> lifecycle.ifRunning(delivery -> delivery.orderIsLate(cluster)),
+                cluster -> lifecycle.ifRunning(delivery -> delivery.callbackMissed(cluster)));
         return lifecycle;
     }
 

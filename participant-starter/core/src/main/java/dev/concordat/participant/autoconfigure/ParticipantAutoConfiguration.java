@@ -142,7 +142,7 @@ class ParticipantAutoConfiguration {
                         properties.phaseTwo().patience().dividedBy(2),
                         slots,
                         properties.participant().maxSilence()));
-        arrivals.contact().registerFirstBy(() -> lifecycle.getObject().beforeFirstBranch());
+        arrivals.contact().registerBy(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
         return arrivals;
     }
 

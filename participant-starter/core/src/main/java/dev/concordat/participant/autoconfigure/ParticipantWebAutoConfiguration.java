@@ -1,7 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CallbackProbe;
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.HeldElsewhere;
@@ -54,7 +54,7 @@ class ParticipantWebAutoConfiguration {
             Identity identity,
             ConcordatProperties properties,
             ObjectProvider<DataSourceRegistry> arrivals,
-            ObjectProvider<CoordinatorClient> coordinators,
+            Clusters clusters,
             ObjectProvider<PhaseTwo> phaseTwo,
             TransactionLocks locks) {
         if (identity.missing() != null) {
@@ -64,6 +64,7 @@ class ParticipantWebAutoConfiguration {
         Supplier<@Nullable DataSourceRegistry> known = SingletonSupplier.ofNullable(arrivals::getIfAvailable);
         BranchContextFilter filter = new BranchContextFilter(
                 identity.participant(),
+                clusters,
                 scope -> {
                     DataSourceRegistry present = known.get();
                     return present == null ? null : present.admission().refusal(scope);
@@ -74,7 +75,8 @@ class ParticipantWebAutoConfiguration {
                 },
                 identity.life(),
                 new HeldElsewhere(
-                        identity.participant(), properties.participant().prepare(), known, coordinators::getObject));
+                        identity.participant(), properties.participant().prepare(), known, () -> clusters.any()
+                                .client()));
         return registration(filter.withLocks(locks), FILTER_ORDER);
     }
 
@@ -118,6 +120,7 @@ class ParticipantWebAutoConfiguration {
     ServletRegistrationBean<CallbackServlet> concordatCallbacks(
             Identity identity,
             ConcordatProperties properties,
+            Clusters clusters,
             PhaseTwo phaseTwo,
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         ConcordatProperties.Participant participant = properties.participant();
@@ -125,7 +128,7 @@ class ParticipantWebAutoConfiguration {
                 participant.token() == null && participant.tokenFile() == null && participant.url() == null;
         SingletonSupplier<ParticipantLifecycle> known = SingletonSupplier.of(lifecycle::getObject);
         Callbacks callbacks = new Callbacks(
-                identity.owner().cluster(),
+                clusters,
                 TokenFile.taken(
                         properties.participant().token(),
                         properties.participant().tokenFile()),

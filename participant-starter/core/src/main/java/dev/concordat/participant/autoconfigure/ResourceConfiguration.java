@@ -61,7 +61,7 @@ class ResourceConfiguration {
         SingletonSupplier<CoordinatorContact> coordinators = SingletonSupplier.of(contact::getObject);
         return new ScopeEnlister(
                 name -> registry.obtain().contains(name),
-                transaction -> coordinators.obtain().refusal(transaction));
+                scope -> coordinators.obtain().refusal(scope));
     }
 
     @Bean
@@ -81,7 +81,7 @@ class ResourceConfiguration {
         }
         CoordinatorContact contact =
                 new CoordinatorContact(properties.participant().maxSilence());
-        contact.registerFirstBy(() -> lifecycle.getObject().beforeFirstBranch());
+        contact.registerBy(cluster -> lifecycle.getObject().beforeFirstBranch(cluster));
         return contact;
     }
 

@@ -49,7 +49,8 @@ class RecoveryPlanTest {
     }
 
     private RecoveryPlan plan(int mostInquiries, Waiting... found) {
-        return new RecoveryPlan(SELF, List.of(found), since, NANOS, new Bounds(GRACE, mostInquiries));
+        return new RecoveryPlan(
+                SELF, OwningCluster.STANDARD, List.of(found), since, NANOS, new Bounds(GRACE, mostInquiries));
     }
 
     @Test

@@ -13,6 +13,7 @@ import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchCall;
@@ -37,7 +38,8 @@ class OrderExecutorTest {
 
     private final BranchResource resource = mock();
     private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, BOUND);
-    private final OrderExecutor executor = new OrderExecutor(phaseTwo, "concordat", "i-1", ObservationRegistry.NOOP);
+    private final OrderExecutor executor =
+            new OrderExecutor(phaseTwo, OwningCluster.STANDARD, "i-1", ObservationRegistry.NOOP);
 
     @AfterEach
     void close() {
@@ -94,7 +96,7 @@ class OrderExecutorTest {
     @Test
     void rejectsOrdersOfAnotherCluster() {
         assertThatThrownBy(() -> executor.execute(order("commit", "other", null)))
-                .hasMessageContaining("concordat.cluster-id");
+                .hasMessageContaining("polled cluster concordat");
 
         verifyNoInteractions(resource);
     }

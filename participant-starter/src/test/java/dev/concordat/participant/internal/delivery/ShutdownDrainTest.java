@@ -1,10 +1,7 @@
 package dev.concordat.participant.internal.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.Backlog;
@@ -25,13 +22,12 @@ class ShutdownDrainTest {
 
     private final List<InDoubtBranch> prepared = new ArrayList<>();
     private final Deque<Backlog> backlogs = new ArrayDeque<>();
-    private final BranchResource resource = mock();
-    private final ShutdownDrain drain =
-            new ShutdownDrain(resource, () -> Optional.ofNullable(backlogs.poll()), prepared::clear, List.of("i-1"));
 
-    ShutdownDrainTest() {
-        when(resource.inDoubt()).thenAnswer(call -> List.copyOf(prepared));
-    }
+    private final ShutdownDrain drain = new ShutdownDrain(
+            () -> prepared.stream().map(InDoubtBranch::branch).toList(),
+            () -> Optional.ofNullable(backlogs.poll()),
+            prepared::clear,
+            List.of("i-1"));
 
     private void prepare() {
         prepared.add(new InDoubtBranch(
@@ -78,10 +74,11 @@ class ShutdownDrainTest {
     @Test
     void keepsWaitingWhileNoCoordinatorResponds() throws InterruptedException {
         prepare();
-        List<InDoubtBranch> waiting = List.copyOf(prepared);
-        when(resource.inDoubt()).thenReturn(waiting).thenReturn(waiting).thenReturn(List.of());
+        List<BranchKey> waiting = List.of(prepared.get(0).branch());
+        Deque<List<BranchKey>> scans = new ArrayDeque<>(List.of(waiting, waiting, List.of()));
+        ShutdownDrain finishing = new ShutdownDrain(scans::remove, Optional::empty, prepared::clear, List.of("i-1"));
 
-        assertThat(drain.run(LONG, true)).isTrue();
+        assertThat(finishing.run(LONG, true)).isTrue();
     }
 
     @Test

@@ -9,6 +9,7 @@ import static org.mockito.Mockito.times;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -62,12 +63,12 @@ class ParticipantLifecycleTest {
 
     @Test
     void theFirstBranchStartsDeliveryOnce() {
-        lifecycle.beforeFirstBranch();
+        lifecycle.beforeFirstBranch(OwningCluster.STANDARD);
         lifecycle.start();
 
         InOrder order = inOrder(delivery);
         order.verify(delivery, times(1)).start();
-        order.verify(delivery).renewForBranch();
+        order.verify(delivery).renewForBranch(OwningCluster.STANDARD);
         order.verifyNoMoreInteractions();
     }
 

@@ -31,7 +31,7 @@ class LeaseTest {
     private static final String PATH = "/v1/participants/bank/instances/i-1";
 
     private final StubCoordinator coordinator = new StubCoordinator();
-    private final CoordinatorContact contact = new CoordinatorContact(Duration.ofNanos(1));
+    private final ClusterContact contact = new ClusterContact(Duration.ofNanos(1));
     private final AtomicLong nanos = new AtomicLong();
     private volatile LeaseRequest request = new LeaseRequest("http://localhost:1", null);
     private final Lease lease = leaseOf(List.of("i-1"));

@@ -7,6 +7,7 @@ import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Limits;
@@ -49,7 +50,8 @@ class CallbacksTest {
             },
             1,
             Duration.ofSeconds(20));
-    private final Callbacks callbacks = new Callbacks("main", () -> List.of("secret", "next"), phaseTwo, "bank-0");
+    private final Callbacks callbacks =
+            new Callbacks(ClusterLookup.only("main"), () -> List.of("secret", "next"), phaseTwo, "bank-0");
 
     @AfterEach
     void stop() {

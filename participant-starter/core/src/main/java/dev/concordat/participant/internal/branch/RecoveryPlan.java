@@ -64,6 +64,7 @@ public final class RecoveryPlan {
     }
 
     private final ParticipantName self;
+    private final OwningCluster cluster;
     private final Deque<List<Waiting>> calls = new ArrayDeque<>();
     private final Deque<Step> orders = new ArrayDeque<>();
     private List<Waiting> asked = List.of();
@@ -73,14 +74,23 @@ public final class RecoveryPlan {
      *
      * @param self the inquiring participant, so that the response is not about another participant's branches with the
      *     same ids
+     * @param cluster the cluster that receives the inquiries. Branches of other clusters are skipped: it would abort them
      * @param since when earlier rounds first saw each branch; updated with this round
      * @param nanos current reading of this process's monotonic clock
      */
     public RecoveryPlan(
-            ParticipantName self, Collection<Waiting> found, WaitingSince since, long nanos, Bounds bounds) {
+            ParticipantName self,
+            OwningCluster cluster,
+            Collection<Waiting> found,
+            WaitingSince since,
+            long nanos,
+            Bounds bounds) {
         this.self = self;
-        since.look(found.stream().map(Waiting::branch).toList(), nanos);
-        List<Waiting> old = found.stream()
+        this.cluster = cluster;
+        List<Waiting> own =
+                found.stream().filter(one -> cluster.owns(one.branch())).toList();
+        since.look(own.stream().map(Waiting::branch).toList(), nanos);
+        List<Waiting> old = own.stream()
                 .map(one -> new Waiting(one.branch(), since.age(one.branch(), one.age(), nanos), one.timeout()))
                 .filter(one -> one.age().compareTo(bounds.grace()) >= 0)
                 .toList();
@@ -123,7 +133,7 @@ public final class RecoveryPlan {
         asked.forEach(one -> about.add(one.branch()));
         Map<Order, Set<BranchKey>> ordered = new EnumMap<>(Order.class);
         for (BranchOutcome told : outcomes) {
-            BranchKey key = new BranchKey(TransactionId.parse(told.transaction()), new BranchId(told.branch()));
+            BranchKey key = cluster.key(TransactionId.parse(told.transaction()), new BranchId(told.branch()));
             Outcome outcome = Outcome.fromWire(told.outcome());
             if (outcome != Outcome.PENDING && about.contains(key)) {
                 ordered.computeIfAbsent(order(outcome), none -> new LinkedHashSet<>())

@@ -24,6 +24,7 @@ import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,6 +43,7 @@ public final class CoordinatorClient {
     private static final Logger LOG = LoggerFactory.getLogger(CoordinatorClient.class);
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
+    private static final int NOT_FOUND = 404;
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final CoordinatorTransport transport;
@@ -292,6 +294,38 @@ public final class CoordinatorClient {
                         LeaseReply.Kind.REFUSED);
             default -> LeaseReply.failed(text, LeaseReply.Kind.REFUSED);
         };
+    }
+
+    /** Returns the cluster's id and whether it decides new transactions; empty if no node gave a usable response. */
+    public Optional<ClusterState> state(Duration budget) {
+        if (!(transport.send("GET", "/v1/cluster", null, budget) instanceof RequestResult.Answered answered)
+                || answered.status() != OK) {
+            return Optional.empty();
+        }
+        JsonValue body = tree(answered.body());
+        String id = body.path("cluster").asString("");
+        boolean decides =
+                !isClosed(body.path("lostUntil").asString("")) && (body.hasNonNull("leader") || servesReads(budget));
+        return body.hasNonNull("members")
+                ? Optional.of(new ClusterState(id.isEmpty() ? null : id, decides))
+                : Optional.empty();
+    }
+
+    private static boolean isClosed(String lostUntil) {
+        try {
+            return !lostUntil.isEmpty() && Instant.parse(lostUntil).isAfter(Instant.now());
+        } catch (DateTimeParseException e) {
+            LOG.debug("A coordinator returned a malformed time", e);
+            return false;
+        }
+    }
+
+    /** A node without a leader may be cut off from a working majority. It rejects this read, which then goes to the other nodes. */
+    private boolean servesReads(Duration budget) {
+        TransactionId unknown = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
+        return transport.send("GET", "/v1/transactions/" + unknown, null, budget)
+                        instanceof RequestResult.Answered answered
+                && answered.status() == NOT_FOUND;
     }
 
     /** Returns the base URLs of the nodes that are currently known. */

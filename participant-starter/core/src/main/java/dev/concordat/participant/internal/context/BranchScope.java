@@ -5,6 +5,7 @@ import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.ClusterEcho;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
@@ -44,6 +45,7 @@ public final class BranchScope {
     private final PrepareMode prepare;
     private final boolean readOnly;
     private final OwningCluster cluster;
+    private final ClusterEcho echo;
     private final Deque<HeldEnlistment> stays = new ArrayDeque<>();
     private final AtomicReference<@Nullable String> hint = new AtomicReference<>();
     private final OpenTasks tasks = new OpenTasks();
@@ -88,6 +90,7 @@ public final class BranchScope {
             boolean readOnly) {
         this.readOnly = readOnly;
         this.cluster = cluster;
+        this.echo = new ClusterEcho(cluster);
         this.transaction = transaction;
         this.book = book;
         this.nanos = nanos;
@@ -185,6 +188,11 @@ public final class BranchScope {
     /** Returns the cluster that decides the transaction. */
     public OwningCluster cluster() {
         return cluster;
+    }
+
+    /** Returns the check of the cluster in branch lists. */
+    public ClusterEcho echo() {
+        return echo;
     }
 
     /** Returns the key of one of this transaction's branches. */

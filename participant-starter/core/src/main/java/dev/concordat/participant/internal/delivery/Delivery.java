@@ -2,52 +2,35 @@ package dev.concordat.participant.internal.delivery;
 
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.client.Backlog;
-import dev.concordat.participant.internal.client.CallbackProbe;
-import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.LeaseReply.Kind;
-import dev.concordat.participant.internal.client.PollClient;
-import dev.concordat.participant.internal.recovery.BackgroundWork;
-import dev.concordat.participant.internal.recovery.InDoubtResolver;
+import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.Lease;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.ParticipantName;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.springframework.util.function.SingletonSupplier;
 
 /**
- * Manages the delivery of phase-two orders to this instance. It renews the lease, polls for orders or monitors the
- * callbacks, and waits for prepared branches at shutdown. Each object serves one start and one stop. Thread-safe.
+ * Manages the delivery of phase-two orders to this instance, with a lease and polls at each coordinator cluster. Each object
+ * serves one start and one stop. Thread-safe.
  */
 public final class Delivery {
 
-    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
-    private static final Duration BUDGET = Duration.ofSeconds(1);
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
-
     private final Settings settings;
-    private final Lease lease;
-    private final OrderExecutor executor;
-    private final OrderPoller poller;
-    private final CallbackMonitor monitor;
-    private final ShutdownDrain drain;
-    private final BackgroundWork work = new BackgroundWork(2);
-    private final CountDownLatch attempted = new CountDownLatch(1);
-
-    /** The kind of the last successful registration. A failed renewal ends neither the lease nor the polls. */
-    private volatile @Nullable Kind accepted;
-
-    private volatile boolean drainTimedOut;
-    private boolean stopped;
+    private final Clusters clusters;
+    private final Function<Cluster, ClusterDelivery> factory;
+    private final ClusterDelivery ofDefault;
+    private final Map<String, ClusterDelivery> byCluster = new ConcurrentHashMap<>();
+    private volatile Runnable unsubscribe = () -> {};
 
     /**
      * The identity and timing of this instance.
@@ -57,12 +40,7 @@ public final class Delivery {
      * @param drain how long a shutdown waits for prepared branches at most
      */
     public record Settings(
-            String cluster,
-            ParticipantName participant,
-            List<String> names,
-            String channel,
-            Duration leaseInterval,
-            Duration drain) {}
+            ParticipantName participant, List<String> names, String channel, Duration leaseInterval, Duration drain) {}
 
     /**
      * The delivery state, for the health indicator.
@@ -74,172 +52,122 @@ public final class Delivery {
 
     public Delivery(
             Settings settings,
-            Lease lease,
-            CoordinatorClient coordinators,
+            Clusters clusters,
+            Function<Cluster, Lease> leases,
             BranchResource resource,
             PhaseTwo phaseTwo,
             ObservationRegistry observations) {
         this.settings = settings;
-        this.lease = lease;
-        this.executor = new OrderExecutor(phaseTwo, settings.cluster(), settings.channel(), observations);
-        PollClient polls = coordinators.polls();
-        this.poller = new OrderPoller(polls, settings.participant(), settings.channel(), executor::execute);
-        polls.onNewLeader(poller::reconnect);
-        Supplier<Optional<Backlog>> backlog = () -> coordinators.backlog(settings.participant(), BUDGET);
-        SingletonSupplier<CallbackProbe> probe = SingletonSupplier.of(CallbackProbe::new);
-        this.monitor = new CallbackMonitor(
-                () -> backlog.get().filter(known -> known.branches() > 0).isPresent(),
-                url -> probe.obtain().post(url, settings.cluster()));
-        this.drain = new ShutdownDrain(
-                resource,
-                backlog,
-                new InDoubtResolver(settings.participant(), resource, coordinators, phaseTwo, Duration.ZERO)::run,
-                settings.names());
+        this.clusters = clusters;
+        this.factory = cluster ->
+                new ClusterDelivery(settings, leases.apply(cluster), cluster, resource, phaseTwo, observations);
+        this.ofDefault = factory.apply(clusters.defaultCluster());
+        byCluster.put(clusters.defaultCluster().id(), ofDefault);
     }
 
-    /** Registers this instance in the background, and keeps renewing its lease. */
+    /** Registers this instance in the background at each cluster, also at those that are added later, and keeps renewing its leases. */
     public void start() {
-        work.repeat("renew the lease", settings.leaseInterval(), this::renew);
-        work.repeat("check the callbacks", CHECK_INTERVAL, this::checkCallbacks);
+        unsubscribe = clusters.forEachNowAndLater(cluster -> byCluster
+                .computeIfAbsent(cluster.id(), id -> factory.apply(cluster))
+                .start());
     }
 
-    /** Renews the lease in the background now, because its terms have changed. */
-    public synchronized void renewSoon() {
-        if (!stopped) {
-            work.once("renew the lease", this::renew);
+    /** Renews the leases in the background now, because their terms have changed. */
+    public void renewSoon() {
+        byCluster.values().forEach(ClusterDelivery::renewSoon);
+    }
+
+    /** Renews a lease on the calling thread, for a branch that is about to begin while the instance is not registered at its cluster. */
+    public void renewForBranch(OwningCluster cluster) {
+        ClusterDelivery delivery = cluster.isDefault() ? ofDefault : byCluster.get(cluster.id());
+        if (delivery != null) {
+            delivery.renewForBranch();
         }
     }
 
-    /** Renews the lease on the calling thread, for a branch that is about to begin while the instance is not registered. */
-    public void renewForBranch() {
-        lease.look();
-        followLease();
-    }
-
-    private void renew() {
-        lease.renew();
-        followLease();
-    }
-
-    /** A cluster that has accepted a channel keeps supporting it, so polling is not stopped by a renewal that fails. */
-    private synchronized void followLease() {
-        if (lease.status().isRegistered()) {
-            accepted = lease.status().kind();
-        }
-        attempted.countDown();
-        if (!stopped && polls()) {
-            monitor.clear();
-            poller.start();
-        }
-    }
-
-    private boolean polls() {
-        return accepted == Kind.POLLING;
-    }
-
-    /** Whether the last registration that succeeded was for callbacks. */
+    /** Whether the last registration that succeeded at some cluster was for callbacks. */
     public boolean receivesCallbacks() {
-        return accepted == Kind.CALLBACKS;
+        return byCluster.values().stream().anyMatch(ClusterDelivery::receivesCallbacks);
     }
 
-    private void checkCallbacks() {
-        Lease.Status status = lease.status();
-        if (status.kind() == Kind.CALLBACKS && status.url() != null) {
-            monitor.check(status.url());
-        }
-    }
-
-    /** Records the status that a request to a callback path got. */
+    /** Records the status that a request to a callback path got. A rejected request names no cluster, and all use the same URL. */
     public void callbackReceived(int status) {
-        monitor.received(status);
+        byCluster.values().forEach(delivery -> delivery.callbackReceived(status));
     }
 
     /** Records that branches were finished after an inquiry, although a callback should have come first. */
-    public void callbackMissed() {
-        monitor.expect();
+    public void callbackMissed(Cluster cluster) {
+        Optional.ofNullable(byCluster.get(cluster.id())).ifPresent(ClusterDelivery::callbackMissed);
     }
 
     /** Records that a branch has been waiting for its order for a while. */
-    public void orderIsLate() {
-        poller.probe();
+    public void orderIsLate(Cluster cluster) {
+        Optional.ofNullable(byCluster.get(cluster.id())).ifPresent(ClusterDelivery::orderIsLate);
     }
 
     /**
-     * Returns why the coordinators reject this instance's databases; null if they do not, or have not responded yet.
+     * Returns why a cluster rejects this instance's databases; null if none does, or none has responded yet.
      *
      * @param patience how long to keep trying, because the other instance may be dead with a lease that has not expired
      */
     public @Nullable String lastingConflict(Duration patience) throws InterruptedException {
-        long end = System.nanoTime() + patience.toNanos();
-        if (!attempted.await(BUDGET.toMillis(), TimeUnit.MILLISECONDS)) {
-            return null;
+        for (ClusterDelivery delivery : byCluster.values()) {
+            String conflict = delivery.lastingConflict(patience);
+            if (conflict != null) {
+                return conflict;
+            }
         }
-        while (lease.status().kind() == Kind.CONFLICT && end - System.nanoTime() > 0) {
-            Thread.sleep(CHECK_INTERVAL.toMillis());
-            renew();
-        }
-        Lease.Status status = lease.status();
-        return status.kind() == Kind.CONFLICT ? status.problem() : null;
+        return null;
     }
 
     /** Notes that this instance is about to request the commit of a transaction with these branches of its own. */
     public void beforeCommit(List<BranchKey> own) {
-
-        monitor.expect();
-        executor.expect(own);
+        of(own).beforeCommit(own);
     }
 
     /** Commits this instance's branches of a transaction that is decided to commit; returns whether that succeeded in time. */
     public boolean commitOwn(List<BranchKey> own, Duration within) {
-        return executor.commitOwn(own, within);
+        return of(own).commitOwn(own, within);
     }
 
+    private ClusterDelivery of(List<BranchKey> ofOneTransaction) {
+        String cluster = ofOneTransaction.get(0).cluster();
+        return cluster == null ? ofDefault : byCluster.getOrDefault(cluster, ofDefault);
+    }
+
+    /** Returns the mode at the default cluster, with the problems at all of them. */
     public Status status() {
-        Lease.Status status = lease.status();
-        return switch (status.kind()) {
-            case POLLING -> new Status("polling", poller.problem(), false);
-            case CALLBACKS -> {
-                String problem = monitor.problem();
-                yield new Status("callbacks", problem, problem != null);
+        Status first = ofDefault.status();
+        if (!clusters.isSeveral()) {
+            return first;
+        }
+        List<String> problems = new ArrayList<>();
+        boolean misconfigured = false;
+        for (Map.Entry<String, ClusterDelivery> entry : new TreeMap<>(byCluster).entrySet()) {
+            Status status = entry.getValue().status();
+            if (status.problem() != null) {
+                problems.add("cluster " + entry.getKey() + ": " + status.problem());
+                misconfigured |= status.misconfigured();
             }
-            case UNREACHABLE -> new Status("unregistered", status.problem(), false);
-            case UNSUPPORTED, CONFLICT, REFUSED -> new Status("unregistered", status.problem(), true);
-        };
+        }
+        return new Status(first.mode(), problems.isEmpty() ? null : String.join("; ", problems), misconfigured);
     }
 
-    /** Deregisters an instance that depends on callbacks, before its web server stops. */
+    /** Deregisters wherever the instance depends on callbacks, before its web server stops. */
     public void beforeWebServerStops() {
-        if (lease.status().kind() == Kind.CALLBACKS) {
-            lease.end();
-        }
+        byCluster.values().forEach(ClusterDelivery::beforeWebServerStops);
     }
 
-    /** Waits for the prepared branches, unless an earlier wait has used up the time. */
+    /** Waits for the prepared branches. The clusters share one time limit. */
     public void drain() {
-        if (drainTimedOut || accepted == null) {
-            return;
-        }
-        try {
-            drainTimedOut = !drain.run(settings.drain(), polls());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (RuntimeException e) {
-            LOG.warn("Could not check for prepared branches during shutdown, problem={}", e.toString());
-        }
+        long end = System.nanoTime() + settings.drain().toNanos();
+        byCluster.values().forEach(delivery -> delivery.drain(Duration.ofNanos(Math.max(0, end - System.nanoTime()))));
     }
 
     /** Drains, deregisters and stops polling. */
     public void stop() {
+        unsubscribe.run();
         drain();
-        synchronized (this) {
-            stopped = true;
-        }
-        lease.end();
-        work.close();
-        try {
-            poller.stop(BUDGET);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        byCluster.values().forEach(ClusterDelivery::stop);
     }
 }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.delivery;
 import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.client.CoordinatorObservation;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.resource.PhaseTwo;
@@ -46,7 +47,7 @@ final class OrderExecutor {
     private static final Duration SHARED_FOR = Duration.ofSeconds(1);
 
     private final PhaseTwo phaseTwo;
-    private final String cluster;
+    private final OwningCluster cluster;
     private final String instance;
     private final ObservationRegistry observations;
     private final ExpiringCache<BranchKey, SharedCommit> shared =
@@ -60,7 +61,7 @@ final class OrderExecutor {
      *
      * @param instance the name of this process as the holder of open transactions
      */
-    OrderExecutor(PhaseTwo phaseTwo, String cluster, String instance, ObservationRegistry observations) {
+    OrderExecutor(PhaseTwo phaseTwo, OwningCluster cluster, String instance, ObservationRegistry observations) {
         this.phaseTwo = phaseTwo;
         this.cluster = cluster;
         this.instance = instance;
@@ -79,9 +80,9 @@ final class OrderExecutor {
     }
 
     List<BranchResult> execute(PollOrder order) {
-        if (!cluster.equals(order.coordinator())) {
-            throw new IllegalStateException(
-                    "The order is from cluster " + order.coordinator() + ", and concordat.cluster-id is " + cluster);
+        if (!cluster.id().equals(order.coordinator())) {
+            throw new IllegalStateException("The order is from cluster " + order.coordinator()
+                    + ", but the service polled cluster " + cluster.id());
         }
         List<BranchResult> results = new ArrayList<>();
         observation(order).observe(() -> answers(order).forEach((key, answer) -> results.add(result(key, answer))));
@@ -91,7 +92,7 @@ final class OrderExecutor {
     private Map<BranchKey, BranchAnswer> answers(PollOrder order) {
         Order action = Order.valueOf(order.action().toUpperCase(Locale.ROOT));
         List<BranchKey> branches = order.branches().stream()
-                .map(call -> new BranchKey(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
+                .map(call -> cluster.key(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
                 .toList();
         if (order.instance() != null && !order.instance().equals(instance)) {
             return phaseTwo.carryOutForAnother(action, branches);

@@ -1,7 +1,5 @@
 package dev.concordat.participant.internal.delivery;
 
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.Backlog;
 import java.time.Duration;
@@ -10,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +18,7 @@ final class ShutdownDrain {
     private static final long FIRST_PAUSE_MILLIS = 20;
     private static final long LONGEST_PAUSE_MILLIS = 250;
 
-    private final BranchResource resource;
+    private final Supplier<List<BranchKey>> inDoubt;
     private final Supplier<Optional<Backlog>> backlog;
     private final Runnable inquiry;
     private final List<String> ownNames;
@@ -29,11 +26,15 @@ final class ShutdownDrain {
     /**
      * Creates a drain.
      *
+     * @param inDoubt lists the prepared branches
      * @param inquiry requests the outcomes of all prepared branches and executes them
      */
     ShutdownDrain(
-            BranchResource resource, Supplier<Optional<Backlog>> backlog, Runnable inquiry, List<String> ownNames) {
-        this.resource = resource;
+            Supplier<List<BranchKey>> inDoubt,
+            Supplier<Optional<Backlog>> backlog,
+            Runnable inquiry,
+            List<String> ownNames) {
+        this.inDoubt = inDoubt;
         this.backlog = backlog;
         this.inquiry = inquiry;
         this.ownNames = ownNames;
@@ -78,8 +79,6 @@ final class ShutdownDrain {
     }
 
     private Set<BranchKey> prepared() {
-        return resource.inDoubt().stream()
-                .map(InDoubtBranch::branch)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
+        return new LinkedHashSet<>(inDoubt.get());
     }
 }

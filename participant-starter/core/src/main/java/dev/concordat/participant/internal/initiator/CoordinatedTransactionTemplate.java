@@ -6,6 +6,7 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import java.util.List;
@@ -27,7 +28,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             CoordinatorClient coordinators,
             InitiatorSettings settings,
             Supplier<List<PlatformTransactionManager>> managers) {
-        this(coordinators, settings, managers, new IncompleteCommits(), () -> OwnBranches.NONE);
+        this(Clusters.of(coordinators), settings, managers, new IncompleteCommits(), () -> OwnBranches.NONE);
     }
 
     /**
@@ -35,12 +36,12 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
      * branches directly.
      */
     public CoordinatedTransactionTemplate(
-            CoordinatorClient coordinators,
+            Clusters clusters,
             InitiatorSettings settings,
             Supplier<List<PlatformTransactionManager>> managers,
             IncompleteCommits incomplete,
             Supplier<OwnBranches> ownBranches) {
-        this.initiator = new Initiator(coordinators, settings, incomplete, ownBranches);
+        this.initiator = new Initiator(clusters, settings, incomplete, ownBranches);
         this.locals = new LocalSuspension(managers);
     }
 

@@ -5,8 +5,11 @@ import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.ClusterEcho;
 import dev.concordat.participant.internal.branch.Conclusion;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.request.CommitReply;
@@ -20,6 +23,8 @@ import dev.concordat.protocol.Vote;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,25 +43,25 @@ final class Initiator {
     /** How long after the deadline an abort is still resent: a branch counts its timeout from its own prepare. */
     private static final Duration RESEND_MARGIN = Duration.ofMinutes(1);
 
-    private final CoordinatorClient coordinators;
-    private final AbortRetries retries;
+    private final Clusters clusters;
+    private final Map<Cluster, AbortRetries> retries = new ConcurrentHashMap<>();
     private final IncompleteCommits incomplete;
     private final Supplier<OwnBranches> ownBranches;
     private final InitiatorSettings settings;
     private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
+    private volatile boolean closed;
 
     Initiator(CoordinatorClient coordinators, InitiatorSettings settings) {
-        this(coordinators, settings, new IncompleteCommits(), () -> OwnBranches.NONE);
+        this(Clusters.of(coordinators), settings, new IncompleteCommits(), () -> OwnBranches.NONE);
     }
 
     Initiator(
-            CoordinatorClient coordinators,
+            Clusters clusters,
             InitiatorSettings settings,
             IncompleteCommits incomplete,
             Supplier<OwnBranches> ownBranches) {
         this.ownBranches = ownBranches;
-        this.coordinators = coordinators;
-        this.retries = new AbortRetries(coordinators);
+        this.clusters = clusters;
         this.incomplete = incomplete;
         this.settings = settings;
     }
@@ -80,7 +85,9 @@ final class Initiator {
                     case ON_RETURN -> PrepareMode.ON_RETURN;
                     case ON_REQUEST -> PrepareMode.ON_REQUEST;
                 };
-        return new BranchScope(id, book, timeout, System::nanoTime, prepare);
+        boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
+        return new BranchScope(
+                id, book, timeout, System::nanoTime, prepare, locking ? clusters.home() : clusters.choose(id));
     }
 
     /** Returns only if everything is committed, or there was nothing to commit. */
@@ -95,6 +102,7 @@ final class Initiator {
         }
         Conclusion conclusion = scope.book().conclusion();
         scope.endStays(conclusion instanceof Conclusion.Abort ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
+        abortMisplaced(scope);
         carryOut(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(conclusion) : CompletionPlan.of(conclusion));
     }
 
@@ -105,7 +113,9 @@ final class Initiator {
                         AbortReason.REQUESTED.wireName(),
                         "the initiator's work failed: " + cause.getClass().getName());
         scope.endStays(HeldEnlistment.End.ABORTED);
-        if (CompletionPlan.of(scope.book().conclusion()) instanceof CompletionPlan.Step.Abort abort) {
+        Conclusion conclusion = scope.book().conclusion();
+        abortMisplaced(scope);
+        if (CompletionPlan.of(conclusion) instanceof CompletionPlan.Step.Abort abort) {
             try {
                 if (abort(scope, abort) instanceof CompletionPlan.Step.Unknown unknown) {
                     throw new UnknownOutcomeException(scope.transaction(), unknown.detail(), null);
@@ -114,6 +124,35 @@ final class Initiator {
                 cause.addSuppressed(e);
             }
         }
+    }
+
+    /** Releases the locks of branches that were prepared under another cluster. Such a branch has made the transaction rollback-only. */
+    private void abortMisplaced(BranchScope scope) {
+        if (scope.book().rollbackOnly().isEmpty()) {
+            return;
+        }
+        scope.echo().misplaced(clusters.defaultCluster().id()).forEach((id, branches) -> clusters.find(id)
+                .filter(Cluster::isConfirmed)
+                .ifPresent(cluster -> queueAbort(
+                        cluster,
+                        scope,
+                        ClusterEcho.WRONG_CLUSTER + ": the transaction belongs to cluster "
+                                + scope.cluster().id(),
+                        branches)));
+    }
+
+    private boolean queueAbort(Cluster cluster, BranchScope scope, String reason, List<BranchRequest> branches) {
+        return !closed
+                && retries.computeIfAbsent(cluster, first -> new AbortRetries(first.client()))
+                        .add(
+                                scope.transaction(),
+                                reason,
+                                branches,
+                                scope.timeLeft().plus(RESEND_MARGIN));
+    }
+
+    private CoordinatorClient coordinators(BranchScope scope) {
+        return clusters.get(scope.cluster()).client();
     }
 
     private void carryOut(BranchScope scope, CompletionPlan.Step first) {
@@ -145,7 +184,7 @@ final class Initiator {
      * was decided, and otherwise releases the locks. The commit is not resent, because the caller may repeat the work meanwhile.
      */
     private CommitReply commit(BranchScope scope, List<BranchRequest> branches) {
-        List<BranchKey> own = own(scope.transaction(), branches);
+        List<BranchKey> own = own(scope, branches);
         OwnBranches.Commit ownCommit = own.isEmpty() ? null : ownBranches.get().beforeCommit(own);
         boolean alone = ownCommit != null
                 && branches.stream()
@@ -155,9 +194,12 @@ final class Initiator {
         long begin = System.nanoTime();
         CommitReply reply = NO_REPLY;
         try {
-            reply = coordinators.commit(
-                    scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !alone);
+            reply = coordinators(scope)
+                    .commit(scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !alone);
         } finally {
+            if (!AbortRetries.isDecision(reply)) {
+                clusters.get(scope.cluster()).failed();
+            }
             if (reply instanceof CommitReply.Unknown) {
                 abortLater(scope, "outcome-unknown: the initiator received no response to its commit", branches, reply);
             }
@@ -167,20 +209,20 @@ final class Initiator {
             long end = System.nanoTime()
                     + settings.awaitCompletion().toNanos()
                     - Math.min(System.nanoTime() - begin, AwaitHeader.LONGEST.toNanos());
-            awaitCompletion(scope.transaction(), branches, ownCommit, alone, end);
+            awaitCompletion(scope, branches, ownCommit, alone, end);
         }
         return reply;
     }
 
     /** Returns the prepared branches of this service; none if the caller does not wait for the databases anyway. */
-    private List<BranchKey> own(TransactionId id, List<BranchRequest> branches) {
+    private List<BranchKey> own(BranchScope scope, List<BranchRequest> branches) {
         return settings.awaitCompletion().isZero()
                 ? List.of()
                 : branches.stream()
                         .filter(branch -> branch.participant()
                                         .equals(settings.participant().value())
                                 && Vote.PREPARED.wireName().equals(branch.vote()))
-                        .map(branch -> new BranchKey(id, new BranchId(branch.branch())))
+                        .map(branch -> scope.key(new BranchId(branch.branch())))
                         .toList();
     }
 
@@ -190,13 +232,18 @@ final class Initiator {
      * @param alone whether no other service has a branch to commit
      */
     private void awaitCompletion(
-            TransactionId id, List<BranchRequest> branches, OwnBranches.@Nullable Commit own, boolean alone, long end) {
+            BranchScope scope,
+            List<BranchRequest> branches,
+            OwnBranches.@Nullable Commit own,
+            boolean alone,
+            long end) {
+        TransactionId id = scope.transaction();
         try {
             if (own != null && own.run(Duration.ofNanos(end - System.nanoTime())) && alone) {
                 return;
             }
             Duration left = Duration.ofNanos(end - System.nanoTime());
-            incomplete.report(id, coordinators.awaitCompletion(id, branches, left), settings.awaitCompletion());
+            incomplete.report(id, coordinators(scope).awaitCompletion(id, branches, left), settings.awaitCompletion());
         } catch (RuntimeException e) {
             // The transaction is committed, so the caller must not see a failure.
             LOG.warn("Could not check whether all participants have committed, transaction={}", id, e);
@@ -208,7 +255,7 @@ final class Initiator {
         String reason = brief(abort.cause().reason() + ": " + abort.cause().detail());
         CommitReply reply = NO_REPLY;
         try {
-            reply = coordinators.abort(scope.transaction(), reason, abort.branches(), settings.abortBudget());
+            reply = coordinators(scope).abort(scope.transaction(), reason, abort.branches(), settings.abortBudget());
         } finally {
             if (!AbortRetries.isDecision(reply)) {
                 abortLater(scope, reason, abort.branches(), reply);
@@ -219,7 +266,7 @@ final class Initiator {
 
     private void abortLater(BranchScope scope, String reason, List<BranchRequest> branches, CommitReply reply) {
         TransactionId id = scope.transaction();
-        if (retries.add(id, reason, branches, scope.timeLeft().plus(RESEND_MARGIN))) {
+        if (queueAbort(clusters.get(scope.cluster()), scope, reason, branches)) {
             LOG.warn(
                     "No coordinator confirmed a decision. Sending an abort in the background, which takes effect unless the"
                             + " transaction is already committed, transaction={}, reply={}",
@@ -236,7 +283,8 @@ final class Initiator {
 
     /** Makes a last attempt to deliver the queued aborts. */
     void close() {
-        retries.close(settings.abortBudget());
+        closed = true;
+        retries.values().forEach(queue -> queue.close(settings.abortBudget()));
     }
 
     /** Reduces a text to one line of printable ASCII within the contract's length limit. */

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.lifecycle;
 
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
@@ -80,11 +81,11 @@ public final class ParticipantLifecycle
     }
 
     /** Starts, if a branch begins while beans are still being created, and registers this instance. */
-    public void beforeFirstBranch() {
+    public void beforeFirstBranch(OwningCluster cluster) {
         if (!closing) {
             start();
         }
-        ifRunning(Delivery::renewForBranch);
+        ifRunning(running -> running.renewForBranch(cluster));
     }
 
     @Override
@@ -95,8 +96,8 @@ public final class ParticipantLifecycle
         BackgroundWork begun = new BackgroundWork(TASKS);
         work = begun;
         delivery = deliveries.get();
-        contact.lookBy(() -> ifRunning(Delivery::renewForBranch));
         ifRunning(Delivery::start);
+        contact.registerBy(cluster -> ifRunning(running -> running.renewForBranch(cluster)));
         begun.repeat("resolve branches in doubt", interval, resolver);
         databases.schedule(begun, interval);
     }

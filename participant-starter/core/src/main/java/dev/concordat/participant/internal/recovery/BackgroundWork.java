@@ -38,7 +38,7 @@ public final class BackgroundWork implements AutoCloseable {
         threads.execute(() -> runOnce(name, task));
     }
 
-    private static void runOnce(String name, Runnable task) {
+    static void runOnce(String name, Runnable task) {
         try {
             task.run();
         } catch (RuntimeException e) {

@@ -5,6 +5,8 @@ import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
 import dev.concordat.participant.internal.branch.WaitingSince;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesResponse;
@@ -16,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Queries the coordinators about in-doubt branches and executes the decisions that they return. Without a response it
+ * Queries one cluster about its in-doubt branches and executes the decisions that it returns. Without a response it
  * takes no action, however long that takes (R8). Not thread-safe: one thread runs it.
  */
 public final class InDoubtResolver {
@@ -27,7 +29,7 @@ public final class InDoubtResolver {
 
     private final ParticipantName self;
     private final BranchResource resource;
-    private final CoordinatorClient coordinators;
+    private final Cluster cluster;
     private final PhaseTwo phaseTwo;
     private final RecoveryPlan.Bounds bounds;
     private final WaitingSince since = new WaitingSince();
@@ -39,16 +41,21 @@ public final class InDoubtResolver {
      * their order.
      */
     public InDoubtResolver(
+            ParticipantName self, BranchResource resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
+        this.self = self;
+        this.resource = resource;
+        this.cluster = cluster;
+        this.phaseTwo = phaseTwo;
+        this.bounds = new RecoveryPlan.Bounds(grace, Limits.MAX_INQUIRIES);
+    }
+
+    public InDoubtResolver(
             ParticipantName self,
             BranchResource resource,
             CoordinatorClient coordinators,
             PhaseTwo phaseTwo,
             Duration grace) {
-        this.self = self;
-        this.resource = resource;
-        this.coordinators = coordinators;
-        this.phaseTwo = phaseTwo;
-        this.bounds = new RecoveryPlan.Bounds(grace, Limits.MAX_INQUIRIES);
+        this(self, resource, Clusters.of(coordinators).defaultCluster(), phaseTwo, grace);
     }
 
     /** Sets a listener that runs when a branch was finished by inquiry, because its order had not arrived. */
@@ -63,13 +70,26 @@ public final class InDoubtResolver {
 
     /** Runs one round over all in-doubt branches. */
     public void run() {
-        List<RecoveryPlan.Waiting> found = resource.inDoubt().stream()
+        run(waiting(resource));
+    }
+
+    static List<RecoveryPlan.Waiting> waiting(BranchResource resource) {
+        return resource.inDoubt().stream()
                 .map(branch -> new RecoveryPlan.Waiting(branch.branch(), branch.age(), branch.timeout()))
                 .toList();
-        if (found.stream().anyMatch(branch -> branch.age().compareTo(LATE) > 0)) {
+    }
+
+    /** Runs one round over this cluster's branches among those found. */
+    void run(List<RecoveryPlan.Waiting> found) {
+        if (!cluster.isConfirmed()) {
+            return;
+        }
+        if (found.stream()
+                .anyMatch(
+                        branch -> cluster.owns(branch.branch()) && branch.age().compareTo(LATE) > 0)) {
             onLate.run();
         }
-        RecoveryPlan plan = new RecoveryPlan(self, found, since, System.nanoTime(), bounds);
+        RecoveryPlan plan = new RecoveryPlan(self, cluster.owner(true), found, since, System.nanoTime(), bounds);
         Step step = plan.start();
         while (!(step instanceof Step.Over)) {
             step = next(plan, step);
@@ -87,7 +107,7 @@ public final class InDoubtResolver {
     }
 
     private Step ask(RecoveryPlan plan, Step.Ask ask) {
-        Optional<OutcomesResponse> response = coordinators.outcomes(ask.inquiries(), BUDGET);
+        Optional<OutcomesResponse> response = cluster.client().outcomes(ask.inquiries(), BUDGET);
         if (response.isEmpty()) {
             LOG.debug(
                     "No coordinator responded to the inquiry about branches in doubt, count={}",

@@ -34,7 +34,7 @@ public final class Lease {
             "the coordinators do not support polling (feature level 5), and this application has no web server for callbacks. Its branches are finished by inquiry, seconds late. Upgrade all coordinators";
 
     private final CoordinatorClient coordinators;
-    private final CoordinatorContact contact;
+    private final ClusterContact contact;
     private final String cluster;
     private final ParticipantName participant;
     private final List<String> names;
@@ -85,7 +85,7 @@ public final class Lease {
      */
     public Lease(
             CoordinatorClient coordinators,
-            CoordinatorContact contact,
+            ClusterContact contact,
             String cluster,
             ParticipantName participant,
             List<String> names,
@@ -96,7 +96,7 @@ public final class Lease {
     /** {@code nanos} is a monotonic clock. */
     Lease(
             CoordinatorClient coordinators,
-            CoordinatorContact contact,
+            ClusterContact contact,
             String cluster,
             ParticipantName participant,
             List<String> names,
@@ -206,15 +206,17 @@ public final class Lease {
         status = now;
         if (now.isRegistered() && now.kind() != before.kind()) {
             LOG.info(
-                    "Registered with the coordinators, participant={}, instance={}, delivery={}, url={}",
+                    "Registered with the coordinators, participant={}, instance={}, delivery={}, url={}, cluster={}",
                     participant,
                     names.get(0),
                     now.kind() == Kind.POLLING ? "polling" : "callbacks",
-                    now.url());
+                    now.url(),
+                    cluster);
         } else if (now.problem() != null && (before.problem() == null || now.kind() != before.kind())) {
             LOG.warn(
-                    "Could not register with the coordinators, retrying, participant={}, problem={}",
+                    "Could not register with the coordinators, retrying, participant={}, cluster={}, problem={}",
                     participant,
+                    cluster,
                     now.problem());
         }
     }

@@ -8,7 +8,6 @@ import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.TransactionId;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 public final class ScopeEnlister implements Enlister {
 
     private final Predicate<String> registered;
-    private final Function<TransactionId, @Nullable String> admission;
+    private final Function<BranchScope, @Nullable String> admission;
 
     /**
      * Creates an enlister.
@@ -26,7 +25,7 @@ public final class ScopeEnlister implements Enlister {
      * @param registered whether phase two has a resource of that name
      * @param admission returns why no branch of the transaction may begin now, or null if one may
      */
-    public ScopeEnlister(Predicate<String> registered, Function<TransactionId, @Nullable String> admission) {
+    public ScopeEnlister(Predicate<String> registered, Function<BranchScope, @Nullable String> admission) {
         this.registered = registered;
         this.admission = admission;
     }
@@ -63,7 +62,7 @@ public final class ScopeEnlister implements Enlister {
         if (scope.timeLeft().isZero()) {
             throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
         }
-        String refusal = admission.apply(scope.transaction());
+        String refusal = admission.apply(scope);
         if (refusal != null) {
             throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
         }

@@ -25,12 +25,12 @@ final class ScopeEnlistment implements Enlistment {
 
     @Override
     public BranchKey branch() {
-        return new BranchKey(scope.transaction(), branch);
+        return scope.key(branch);
     }
 
     @Override
     public Optional<BranchKey> call() {
-        return scope.book().own().map(own -> new BranchKey(scope.transaction(), own));
+        return scope.book().own().map(scope::key);
     }
 
     @Override

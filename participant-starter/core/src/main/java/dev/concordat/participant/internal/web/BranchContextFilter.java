@@ -1,12 +1,15 @@
 package dev.concordat.participant.internal.web;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.ClusterLookup;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.ReadOnlyHeader;
 import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.internal.ClusterIds;
 import jakarta.servlet.FilterChain;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,9 +28,11 @@ import org.springframework.web.util.WebUtils;
 public final class BranchContextFilter extends OncePerRequestFilter {
 
     private static final int BAD_REQUEST = 400;
+    private static final int CONFLICT = 409;
     private static final int UNAVAILABLE = 503;
 
     private final ParticipantName participant;
+    private final ClusterLookup clusters;
     private final Function<BranchScope, @Nullable String> refusals;
     private final Withdrawal withdrawal;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
@@ -39,7 +44,7 @@ public final class BranchContextFilter extends OncePerRequestFilter {
      */
     public BranchContextFilter(
             ParticipantName participant, Function<BranchScope, @Nullable String> refusals, Withdrawal withdrawal) {
-        this(participant, refusals, withdrawal, "alone", Holders.NONE);
+        this(participant, ClusterLookup.only(ClusterIds.STANDARD), refusals, withdrawal, "alone", Holders.NONE);
     }
 
     /**
@@ -48,11 +53,13 @@ public final class BranchContextFilter extends OncePerRequestFilter {
      */
     public BranchContextFilter(
             ParticipantName participant,
+            ClusterLookup clusters,
             Function<BranchScope, @Nullable String> refusals,
             Withdrawal withdrawal,
             String instance,
             Holders holders) {
         this.participant = participant;
+        this.clusters = clusters;
         this.refusals = refusals;
         this.withdrawal = withdrawal;
         this.passingOn = new RequestForwarder(instance, holders);
@@ -119,9 +126,22 @@ public final class BranchContextFilter extends OncePerRequestFilter {
     }
 
     private @Nullable BranchesResponse open(TransactionHeader header, HttpServletResponse response) throws IOException {
+        OwningCluster cluster = clusters.resolve(header.cluster());
+        if (cluster == null) {
+            response.setHeader(BranchesHeader.NAME, "");
+            new Problem(
+                            CONFLICT,
+                            "unknown-cluster",
+                            "Unknown cluster",
+                            "cluster '" + header.cluster() + "' decides this transaction, and " + participant
+                                    + " does not use it; nothing was done. Set concordat.coordinator.clusters."
+                                    + header.cluster() + ".urls there to its nodes")
+                    .send(response);
+            return null;
+        }
         BranchRegistry book = BranchRegistry.ofCall(header.branch(), participant);
-        BranchScope scope =
-                new BranchScope(header.transaction(), book, header.timeLeft(), System::nanoTime, header.prepare());
+        BranchScope scope = new BranchScope(
+                header.transaction(), book, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
         scope.useLocks(locks);
         String refusal = refusals.apply(scope);
         if (refusal != null) {

@@ -81,7 +81,7 @@ final class BranchesAnswer {
     private synchronized BranchesHeader say(boolean failed, int status, @Nullable String problem) {
         BranchesHeader header = said;
         if (header == null) {
-            header = failed || status >= FIRST_ERROR ? failure() : success(problem);
+            header = scope.echo().echo(failed || status >= FIRST_ERROR ? failure() : success(problem));
             said = header;
         }
         return header;

@@ -3,6 +3,8 @@ package dev.concordat.participant.internal.web;
 import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.ClusterLookup;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchResult;
@@ -18,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.MediaType;
@@ -35,7 +38,7 @@ public final class Callbacks {
     private static final Problem MALFORMED = new Problem(
             400, "invalid-request", "Malformed request", "the body must be JSON with the coordinator and its branches");
 
-    private final String cluster;
+    private final ClusterLookup clusters;
     private final @Nullable Supplier<List<String>> tokens;
     private final PhaseTwo phaseTwo;
     private final @Nullable String instance;
@@ -43,20 +46,23 @@ public final class Callbacks {
 
     /** Creates a handler for an instance without a name. */
     public Callbacks(String cluster, @Nullable String token, PhaseTwo phaseTwo) {
-        this(cluster, token == null ? null : () -> List.of(token), phaseTwo, null);
+        this(ClusterLookup.only(cluster), token == null ? null : () -> List.of(token), phaseTwo, null);
     }
 
     /**
-     * Creates a handler that accepts orders from the given cluster.
+     * Creates a handler that accepts orders from the given clusters.
      *
      * @param tokens supplies, for each call, the bearer tokens of which it must carry one; null to require none
      * @param instance the name of this instance, which does not hold the open transactions of orders addressed to
      *     another
      */
     public Callbacks(
-            String cluster, @Nullable Supplier<List<String>> tokens, PhaseTwo phaseTwo, @Nullable String instance) {
+            ClusterLookup clusters,
+            @Nullable Supplier<List<String>> tokens,
+            PhaseTwo phaseTwo,
+            @Nullable String instance) {
         this.instance = instance;
-        this.cluster = cluster;
+        this.clusters = clusters;
         this.tokens = tokens;
         this.phaseTwo = phaseTwo;
     }
@@ -74,12 +80,14 @@ public final class Callbacks {
             return problem(new Problem(413, "too-large", "Too large", "the body may have at most 64 KiB"));
         }
         CallbackRequest request;
+        OwningCluster cluster;
         List<BranchKey> branches;
         try {
             request = json.read(body, CallbackRequest.class);
+            cluster = request.coordinator() == null ? null : clusters.resolve(request.coordinator());
+            OwningCluster owner = Objects.requireNonNullElse(cluster, OwningCluster.STANDARD);
             branches = request.branches().stream()
-                    .map(branch ->
-                            new BranchKey(TransactionId.parse(branch.transaction()), new BranchId(branch.branch())))
+                    .map(branch -> owner.key(TransactionId.parse(branch.transaction()), new BranchId(branch.branch())))
                     .toList();
         } catch (JsonException | IllegalArgumentException | NullPointerException e) {
             return problem(MALFORMED);
@@ -87,9 +95,13 @@ public final class Callbacks {
         if (branches.size() > Limits.MAX_CALLBACK_BRANCHES) {
             return problem(new Problem(413, "too-large", "Too large", "a request may have at most 256 branches"));
         }
-        if (!cluster.equals(request.coordinator())) {
-            return problem(new Problem(
-                    409, "foreign-cluster", "Foreign cluster", "this participant belongs to cluster " + cluster));
+        if (cluster == null) {
+            return problem(
+                    new Problem(
+                            409,
+                            "foreign-cluster",
+                            "Foreign cluster",
+                            "this participant does not use that cluster; see its concordat.cluster-id and concordat.coordinator.clusters"));
         }
         Order order = Order.valueOf(call.toUpperCase(Locale.ROOT));
         boolean meantForAnother =

@@ -7,11 +7,11 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-class CoordinatorContactTest {
+class ClusterContactTest {
 
     private Instant wall = Instant.ofEpochSecond(1_800_000_000L);
     private long now = Long.MAX_VALUE - 5; // A clock that wraps, as nanoTime may.
-    private final CoordinatorContact contact = new CoordinatorContact(Duration.ofSeconds(30), () -> now, () -> wall);
+    private final ClusterContact contact = new ClusterContact(Duration.ofSeconds(30), () -> now, () -> wall);
 
     private void pass(long seconds) {
         now += Duration.ofSeconds(seconds).toNanos();
@@ -47,7 +47,7 @@ class CoordinatorContactTest {
 
     @Test
     void zeroLimitNeverRejectsBranchesForAnOutage() {
-        CoordinatorContact patient = new CoordinatorContact(Duration.ZERO, () -> now, () -> wall);
+        ClusterContact patient = new ClusterContact(Duration.ZERO, () -> now, () -> wall);
         patient.silent();
         pass(100_000);
 

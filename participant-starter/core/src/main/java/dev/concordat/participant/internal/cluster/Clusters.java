@@ -1,0 +1,153 @@
+package dev.concordat.participant.internal.cluster;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.ClusterLookup;
+import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.branch.Rendezvous;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.ClusterIds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The coordinator clusters of this service. There is always a default cluster; others may be added at any time and are never
+ * removed, because branches may still depend on them. Thread-safe.
+ */
+public final class Clusters implements ClusterLookup {
+
+    private final Cluster defaultCluster;
+    private final List<Cluster> all = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Cluster>> listeners = new ArrayList<>();
+    private volatile Runnable onUnknown = () -> {};
+
+    /** Creates the set with its default cluster, whose client is created at its first use. */
+    public Clusters(String defaultId, Supplier<CoordinatorClient> client) {
+        this.defaultCluster = new Cluster(defaultId, true, client);
+        all.add(defaultCluster);
+    }
+
+    /** Returns a set with one cluster that has the standard id. */
+    public static Clusters of(CoordinatorClient client) {
+        return new Clusters(ClusterIds.STANDARD, () -> client);
+    }
+
+    /** Returns the cluster of {@code concordat.cluster-id}, which is also the home of all locks. */
+    public Cluster defaultCluster() {
+        return defaultCluster;
+    }
+
+    /** Returns all clusters, the default first. */
+    public List<Cluster> all() {
+        return Collections.unmodifiableList(all);
+    }
+
+    public boolean isSeveral() {
+        return all.size() > 1;
+    }
+
+    public Optional<Cluster> find(String id) {
+        for (Cluster cluster : all) {
+            if (cluster.id().equals(id)) {
+                return Optional.of(cluster);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the cluster of a transaction that runs in this service. */
+    public Cluster get(OwningCluster owner) {
+        return owner.isDefault() ? defaultCluster : find(owner.id()).orElseThrow();
+    }
+
+    /** Whether the cluster that decides this branch is among these. */
+    public boolean knows(BranchKey branch) {
+        return branch.cluster() == null || find(branch.cluster()).isPresent();
+    }
+
+    /**
+     * Chooses the cluster of a new transaction among those that accept work. If none does, it chooses among those that are not
+     * draining, one of which may be back in time for the commit.
+     */
+    public OwningCluster choose(TransactionId transaction) {
+        return !isSeveral()
+                ? home()
+                : choose(transaction, Cluster::isAvailable)
+                        .or(() -> choose(transaction, Cluster::isConfirmed))
+                        .orElse(defaultCluster)
+                        .owner(true);
+    }
+
+    private Optional<Cluster> choose(TransactionId transaction, Predicate<Cluster> eligible) {
+        return Rendezvous.choose(
+                transaction.value(),
+                all,
+                Cluster::id,
+                cluster -> eligible.test(cluster) ? cluster.share().effective() : 0);
+    }
+
+    /** Returns the default cluster as the owner of a new transaction that must run there, even while it is draining. */
+    public OwningCluster home() {
+        return defaultCluster.owner(isSeveral() || !hasStandardDefault());
+    }
+
+    /** Returns a cluster for a request that any of them can serve. */
+    public Cluster any() {
+        return all.stream().filter(Cluster::isAvailable).findFirst().orElse(defaultCluster);
+    }
+
+    /** A call that names no cluster gets the id in its response if the caller is likely to have meant another one. */
+    @Override
+    public @Nullable OwningCluster resolve(@Nullable String id) {
+        if (id == null) {
+            return defaultCluster.owner(isSeveral() && !hasStandardDefault());
+        }
+        Cluster found = find(id).orElse(null);
+        if (found == null) {
+            onUnknown.run();
+            found = find(id).orElse(null);
+        }
+        return found == null || found.isMisconfigured() ? null : found.owner(true);
+    }
+
+    private boolean hasStandardDefault() {
+        return defaultCluster.id().equals(ClusterIds.STANDARD);
+    }
+
+    /** Passes each present and future cluster to the listener, before any call can use it. Returns the action that ends this. */
+    public synchronized Runnable forEachNowAndLater(Consumer<Cluster> listener) {
+        all.forEach(listener);
+        listeners.add(listener);
+        return () -> remove(listener);
+    }
+
+    private synchronized void remove(Consumer<Cluster> listener) {
+        listeners.remove(listener);
+    }
+
+    synchronized void add(Cluster cluster) {
+        listeners.forEach(listener -> listener.accept(cluster));
+        all.add(cluster);
+    }
+
+    /** Sets the search for new clusters that runs before a call for an unknown one is rejected. */
+    void onUnknown(Runnable search) {
+        onUnknown = search;
+    }
+
+    /** Describes each cluster's state by its id. */
+    public Map<String, String> describe() {
+        Map<String, String> states = new LinkedHashMap<>();
+        all.forEach(cluster -> states.put(cluster.id(), cluster.describe()));
+        return states;
+    }
+}

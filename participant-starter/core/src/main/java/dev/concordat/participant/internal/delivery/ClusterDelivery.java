@@ -1,0 +1,228 @@
+package dev.concordat.participant.internal.delivery;
+
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.client.Backlog;
+import dev.concordat.participant.internal.client.CallbackProbe;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.LeaseReply.Kind;
+import dev.concordat.participant.internal.client.PollClient;
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.delivery.Delivery.Settings;
+import dev.concordat.participant.internal.delivery.Delivery.Status;
+import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.recovery.InDoubtResolver;
+import dev.concordat.participant.internal.recovery.Lease;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Manages the delivery of one cluster's phase-two orders to this instance. It renews the lease, polls for orders or monitors the
+ * callbacks, and waits for prepared branches at shutdown. Each object serves one start and one stop. Thread-safe.
+ */
+final class ClusterDelivery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
+    private static final Duration BUDGET = Duration.ofSeconds(1);
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final Settings settings;
+    private final Lease lease;
+    private final OrderExecutor executor;
+    private final OrderPoller poller;
+    private final CallbackMonitor monitor;
+    private final ShutdownDrain drain;
+    private final BackgroundWork work = new BackgroundWork(2);
+    private final CountDownLatch attempted = new CountDownLatch(1);
+
+    /** The kind of the last successful registration. A failed renewal ends neither the lease nor the polls. */
+    private volatile @Nullable Kind accepted;
+
+    private volatile boolean drainTimedOut;
+    private boolean stopped;
+
+    ClusterDelivery(
+            Settings settings,
+            Lease lease,
+            Cluster cluster,
+            BranchResource resource,
+            PhaseTwo phaseTwo,
+            ObservationRegistry observations) {
+        this.settings = settings;
+        this.lease = lease;
+        CoordinatorClient coordinators = cluster.client();
+        this.executor = new OrderExecutor(phaseTwo, cluster.owner(true), settings.channel(), observations);
+        PollClient polls = coordinators.polls();
+        this.poller = new OrderPoller(polls, settings.participant(), settings.channel(), executor::execute);
+        polls.onNewLeader(poller::reconnect);
+        Supplier<Optional<Backlog>> backlog = () -> coordinators.backlog(settings.participant(), BUDGET);
+        SingletonSupplier<CallbackProbe> probe = SingletonSupplier.of(CallbackProbe::new);
+        this.monitor = new CallbackMonitor(
+                () -> backlog.get().filter(known -> known.branches() > 0).isPresent(),
+                url -> probe.obtain().post(url, cluster.id()));
+        this.drain = new ShutdownDrain(
+                () -> resource.inDoubt().stream()
+                        .map(found -> found.branch())
+                        .filter(cluster::owns)
+                        .toList(),
+                backlog,
+                new InDoubtResolver(settings.participant(), resource, cluster, phaseTwo, Duration.ZERO)::run,
+                settings.names());
+    }
+
+    /** Registers this instance in the background, and keeps renewing its lease. */
+    void start() {
+        work.repeat("renew the lease", settings.leaseInterval(), this::renew);
+        work.repeat("check the callbacks", CHECK_INTERVAL, this::checkCallbacks);
+    }
+
+    /** Renews the lease in the background now, because its terms have changed. */
+    synchronized void renewSoon() {
+        if (!stopped) {
+            work.once("renew the lease", this::renew);
+        }
+    }
+
+    /** Renews the lease on the calling thread, for a branch that is about to begin while the instance is not registered. */
+    void renewForBranch() {
+        lease.look();
+        followLease();
+    }
+
+    private void renew() {
+        lease.renew();
+        followLease();
+    }
+
+    /** A cluster that has accepted a channel keeps supporting it, so polling is not stopped by a renewal that fails. */
+    private synchronized void followLease() {
+        if (lease.status().isRegistered()) {
+            accepted = lease.status().kind();
+        }
+        attempted.countDown();
+        if (!stopped && polls()) {
+            monitor.clear();
+            poller.start();
+        }
+    }
+
+    private boolean polls() {
+        return accepted == Kind.POLLING;
+    }
+
+    /** Whether the last registration that succeeded was for callbacks. */
+    boolean receivesCallbacks() {
+        return accepted == Kind.CALLBACKS;
+    }
+
+    private void checkCallbacks() {
+        Lease.Status status = lease.status();
+        if (status.kind() == Kind.CALLBACKS && status.url() != null) {
+            monitor.check(status.url());
+        }
+    }
+
+    /** Records the status that a request to a callback path got. */
+    void callbackReceived(int status) {
+        monitor.received(status);
+    }
+
+    /** Records that branches were finished after an inquiry, although a callback should have come first. */
+    void callbackMissed() {
+        monitor.expect();
+    }
+
+    /** Records that a branch has been waiting for its order for a while. */
+    void orderIsLate() {
+        poller.probe();
+    }
+
+    /**
+     * Returns why the coordinators reject this instance's databases; null if they do not, or have not responded yet.
+     *
+     * @param patience how long to keep trying, because the other instance may be dead with a lease that has not expired
+     */
+    @Nullable
+    String lastingConflict(Duration patience) throws InterruptedException {
+        long end = System.nanoTime() + patience.toNanos();
+        if (!attempted.await(BUDGET.toMillis(), TimeUnit.MILLISECONDS)) {
+            return null;
+        }
+        while (lease.status().kind() == Kind.CONFLICT && end - System.nanoTime() > 0) {
+            Thread.sleep(CHECK_INTERVAL.toMillis());
+            renew();
+        }
+        Lease.Status status = lease.status();
+        return status.kind() == Kind.CONFLICT ? status.problem() : null;
+    }
+
+    /** Notes that this instance is about to request the commit of a transaction with these branches of its own. */
+    void beforeCommit(List<BranchKey> own) {
+
+        monitor.expect();
+        executor.expect(own);
+    }
+
+    /** Commits this instance's branches of a transaction that is decided to commit; returns whether that succeeded in time. */
+    boolean commitOwn(List<BranchKey> own, Duration within) {
+        return executor.commitOwn(own, within);
+    }
+
+    Status status() {
+        Lease.Status status = lease.status();
+        return switch (status.kind()) {
+            case POLLING -> new Status("polling", poller.problem(), false);
+            case CALLBACKS -> {
+                String problem = monitor.problem();
+                yield new Status("callbacks", problem, problem != null);
+            }
+            case UNREACHABLE -> new Status("unregistered", status.problem(), false);
+            case UNSUPPORTED, CONFLICT, REFUSED -> new Status("unregistered", status.problem(), true);
+        };
+    }
+
+    /** Deregisters an instance that depends on callbacks, before its web server stops. */
+    void beforeWebServerStops() {
+        if (lease.status().kind() == Kind.CALLBACKS) {
+            lease.end();
+        }
+    }
+
+    /** Waits for the prepared branches, unless an earlier wait has used up its time. */
+    void drain(Duration limit) {
+        if (drainTimedOut || accepted == null) {
+            return;
+        }
+        try {
+            drainTimedOut = !drain.run(limit, polls());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException e) {
+            LOG.warn("Could not check for prepared branches during shutdown, problem={}", e.toString());
+        }
+    }
+
+    /** Deregisters and stops polling. */
+    void stop() {
+        synchronized (this) {
+            stopped = true;
+        }
+        lease.end();
+        work.close();
+        try {
+            poller.stop(BUDGET);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

@@ -1,0 +1,118 @@
+package dev.concordat.participant.internal.recovery;
+
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.internal.branch.RecoveryPlan;
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.protocol.ParticipantName;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Resolves the in-doubt branches of all clusters, each at the cluster that its key names. A branch of a cluster that this service
+ * does not use is reported and left prepared, because no other cluster knows its outcome. One thread runs it.
+ */
+public final class ClusterRecovery {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClusterRecovery.class);
+
+    private final Clusters clusters;
+    private final BranchResource resource;
+    private final Function<Cluster, InDoubtResolver> factory;
+    private final Map<String, Lane> lanes = new HashMap<>();
+    private final Duration grace;
+    private Consumer<Cluster> onLate = cluster -> {};
+    private Consumer<Cluster> onFinished = cluster -> {};
+    private volatile Map<String, Long> unconfigured = Map.of();
+
+    private record Lane(InDoubtResolver resolver, AtomicBoolean busy) {}
+
+    /** Creates the recovery of branches that have waited at least {@code grace}. */
+    public ClusterRecovery(
+            ParticipantName self, BranchResource resource, Clusters clusters, PhaseTwo phaseTwo, Duration grace) {
+        this.clusters = clusters;
+        this.resource = resource;
+        this.grace = grace;
+        this.factory = cluster -> new InDoubtResolver(self, resource, cluster, phaseTwo, grace);
+    }
+
+    /** Sets the listeners of {@link InDoubtResolver#onLate} and {@link InDoubtResolver#onFinished}, before the first round. */
+    public void listen(Consumer<Cluster> late, Consumer<Cluster> finished) {
+        onLate = late;
+        onFinished = finished;
+    }
+
+    /** Runs one round. With several clusters, each gets its own thread, so that an unreachable one delays no other. */
+    public void run() {
+        List<RecoveryPlan.Waiting> found = InDoubtResolver.waiting(resource);
+        report(found);
+        for (Cluster cluster : clusters.all()) {
+            Lane lane = lanes.computeIfAbsent(cluster.id(), id -> lane(cluster));
+            if (!lane.busy().compareAndSet(false, true)) {
+                continue;
+            }
+            if (clusters.isSeveral() && found.stream().anyMatch(branch -> cluster.owns(branch.branch()))) {
+                Thread thread = new Thread(
+                        null,
+                        () -> BackgroundWork.runOnce("resolve branches in doubt", () -> run(lane, found)),
+                        "concordat-recovery-" + cluster.id(),
+                        0,
+                        false);
+                thread.setDaemon(true);
+                thread.start();
+            } else {
+                run(lane, found);
+            }
+        }
+    }
+
+    private Lane lane(Cluster cluster) {
+        InDoubtResolver resolver = factory.apply(cluster);
+        resolver.onLate(() -> onLate.accept(cluster));
+        resolver.onFinished(() -> onFinished.accept(cluster));
+        return new Lane(resolver, new AtomicBoolean());
+    }
+
+    private static void run(Lane lane, List<RecoveryPlan.Waiting> found) {
+        try {
+            lane.resolver().run(found);
+        } finally {
+            lane.busy().set(false);
+        }
+    }
+
+    /** Young branches are skipped: while a cluster is being added, other instances prepare and finish its branches. */
+    private void report(List<RecoveryPlan.Waiting> found) {
+        Map<String, Long> counts = new TreeMap<>();
+        for (RecoveryPlan.Waiting waiting : found) {
+            String cluster = waiting.branch().cluster();
+            if (cluster != null
+                    && !clusters.knows(waiting.branch())
+                    && waiting.age().compareTo(grace) >= 0
+                    && counts.merge(cluster, 1L, Long::sum) == 1
+                    && !unconfigured.containsKey(cluster)) {
+                LOG.error(
+                        "Branches are prepared for a coordinator cluster that this service does not use. They keep their locks until"
+                                + " an instance that uses it finishes them, cluster={}, first={}, remedy={}",
+                        cluster,
+                        waiting.branch(),
+                        "set concordat.coordinator.clusters." + cluster + ".urls, with draining=true");
+            }
+        }
+        unconfigured = counts;
+    }
+
+    /** Returns the number of prepared branches of each cluster that this service does not use, as of the last round. Thread-safe. */
+    public Map<String, Long> unconfigured() {
+        return unconfigured;
+    }
+}
