@@ -202,6 +202,27 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/deadlocks:
+    get:
+      tags:
+      - Locks
+      summary: List recent deadlocks
+      description: "The last 100 that the current leader has broken since it started,\
+        \ newest first."
+      operationId: deadlocks
+      responses:
+        "200":
+          description: the deadlocks
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeadlocksView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/history:
     get:
       tags:
@@ -934,6 +955,33 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/waits:
+    post:
+      tags:
+      - Locks
+      summary: Report the slow lock waits of one database
+      description: Repeat the report at least every 500 ms while there are waits.
+        Cancel the statements of the victims in the response.
+      operationId: reportWaits
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/WaitsRequest"
+        required: true
+      responses:
+        "200":
+          description: the deadlocks whose victims have a wait in this report
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/DeadlocksView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
 components:
   schemas:
     TransactionLocksRequest:
@@ -1115,6 +1163,64 @@ components:
         lastContactAt:
           type: string
           format: date-time
+    Hold:
+      type: object
+      properties:
+        transaction:
+          type: string
+        session:
+          type: string
+    Wait:
+      type: object
+      properties:
+        id:
+          type: string
+        transaction:
+          type: string
+        cluster:
+          type: string
+        tables:
+          type: string
+        holder:
+          type: string
+        holderBranch:
+          type: string
+        holderParticipant:
+          type: string
+        session:
+          type: string
+    WaitsRequest:
+      type: object
+      properties:
+        participant:
+          type: string
+        source:
+          type: string
+        waits:
+          type: array
+          items:
+            $ref: "#/components/schemas/Wait"
+        holds:
+          type: array
+          items:
+            $ref: "#/components/schemas/Hold"
+    DeadlockView:
+      type: object
+      properties:
+        victim:
+          type: string
+        cycle:
+          type: string
+        at:
+          type: string
+          format: date-time
+    DeadlocksView:
+      type: object
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/DeadlockView"
     BeginRequest:
       type: object
       properties:

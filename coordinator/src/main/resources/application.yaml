@@ -63,7 +63,8 @@ management:
           include: livenessState, stuck
 
 springdoc:
-  packages-to-scan: dev.concordat.coordinator.rest, dev.concordat.coordinator.cluster, dev.concordat.coordinator.history
+  packages-to-scan: dev.concordat.coordinator.rest, dev.concordat.coordinator.cluster, dev.concordat.coordinator.history,
+    dev.concordat.coordinator.deadlock
   default-produces-media-type: application/json
   default-consumes-media-type: application/json
   swagger-ui:

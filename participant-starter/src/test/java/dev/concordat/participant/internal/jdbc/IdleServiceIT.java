@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.testapp.RunningNotes;
@@ -8,6 +9,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -35,12 +37,16 @@ class IdleServiceIT {
                             + service.url("/"))
                     .pollInterval(WINDOW)
                     .atMost(WINDOW.multipliedBy(12))
-                    .until(() -> {
-                        boolean isQuiet = wire.roundTrips() <= MOST
-                                && coordinator.requests().size() <= 1;
+                    .untilAsserted(() -> {
+                        int roundTrips = wire.roundTrips();
+                        List<String> statements = wire.texts();
+                        List<StubCoordinator.Request> requests = coordinator.requests();
                         wire.reset();
                         coordinator.reset();
-                        return isQuiet;
+                        assertThat(roundTrips)
+                                .as("round trips for %s", statements)
+                                .isLessThanOrEqualTo(MOST);
+                        assertThat(requests).hasSizeLessThanOrEqualTo(1);
                     });
         }
     }
