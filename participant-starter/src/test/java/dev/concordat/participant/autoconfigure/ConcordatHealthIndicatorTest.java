@@ -9,8 +9,9 @@ import dev.concordat.participant.internal.health.ParticipantHealth;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.datasource.BranchAdmission;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.datasource.Member;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,8 +32,15 @@ class ConcordatHealthIndicatorTest {
         return new Member(mock(), database, mock());
     }
 
-    private static DatabaseChecker.Vitals vitals(int slots) {
-        return new DatabaseChecker.Vitals(slots, List.of("a", "b"), true, true, 77);
+    private static Vitals vitals(int slots) {
+        return new Vitals(
+                slots,
+                List.of("a", "b"),
+                slots > 0
+                        ? List.of()
+                        : List.of(new Diagnosis(
+                                "max_prepared_transactions is 0, so PostgreSQL cannot prepare any transaction", "")),
+                77);
     }
 
     private Health health(Member... members) {

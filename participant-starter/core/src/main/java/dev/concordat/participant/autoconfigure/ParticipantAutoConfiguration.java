@@ -8,8 +8,8 @@ import dev.concordat.participant.internal.jdbc.BranchSettings;
 import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.OutsideWrites;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
 import dev.concordat.participant.internal.jdbc.SlotGate;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -124,7 +124,7 @@ class ParticipantAutoConfiguration {
             ObjectProvider<ParticipantLifecycle> lifecycle) {
         DataSourceRegistry arrivals = new DataSourceRegistry(
                 databases.getIfAvailable(() -> new Databases(new ConnectionMetadataCache())),
-                (phaseTwo, connections) -> new PostgresBranchResource(
+                (phaseTwo, connections) -> new JdbcResource(
                         phaseTwo,
                         identity.owner(),
                         new JdbcFenceJournal(

@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.jdbc.datasource.Member;
 import dev.concordat.participant.internal.jdbc.datasource.PreparedMeters;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -21,8 +22,7 @@ class ParticipantMetricsAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "concordatPreparedMeters")
     MeterBinder concordatPreparedMeters(DataSourceRegistry arrivals) {
-        return new PreparedMeters(() -> arrivals.members().stream()
-                .map(DataSourceRegistry.Member::doctor)
-                .toList());
+        return new PreparedMeters(
+                () -> arrivals.members().stream().map(Member::doctor).toList());
     }
 }

@@ -25,9 +25,9 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 
 /** A test fixture with a database, the fence table, one data table and enlisting connections, but no application. */
-final class Bench {
+public final class Bench {
 
-    static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
+    public static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("bank"));
     private static final AtomicInteger TRANSACTIONS = new AtomicInteger();
 
     private final DriverManagerDataSource plain;
@@ -38,21 +38,21 @@ final class Bench {
     private final Databases databases = new Databases(introductions);
     private final SlotGate slots = new SlotGate(new SlotGate.Bounds(0, Duration.ofMillis(50), Duration.ofSeconds(5)));
     private final ParticipatingDatabase participating;
-    private final PostgresBranchResource resource;
+    private final JdbcResource resource;
     private Duration lockTimeout = Duration.ofSeconds(10);
     private BranchEnlistment enlistment = enlistment();
 
-    Bench(Database database) {
+    public Bench(Database database) {
         this(database, dataSource(database));
     }
 
-    Bench(Database database, DataSource phaseTwo) {
+    public Bench(Database database, DataSource phaseTwo) {
         this.plain = dataSource(database);
         this.participating = ParticipatingDatabase.behind(
                 "bank",
                 phaseTwo,
                 introductions,
-                connections -> new PostgresBranchResource(
+                connections -> new JdbcResource(
                         connections,
                         OWNER,
                         new JdbcFenceJournal(connections, OWNER, Duration.ofMillis(200)),
@@ -65,7 +65,7 @@ final class Bench {
     }
 
     /** Returns a source of unwrapped driver connections. */
-    DriverManagerDataSource plain() {
+    public DriverManagerDataSource plain() {
         return plain;
     }
 
@@ -73,18 +73,18 @@ final class Bench {
      * Returns the database with a socket timeout. A thread that reads from a socket cannot be interrupted, and an
      * unbounded wait must fail the test instead of hanging it.
      */
-    static Database impatient(Database database) {
+    public static Database impatient(Database database) {
         String separator = database.url().contains("?") ? "&" : "?";
         return new Database(
                 database.name(), database.url() + separator + "socketTimeout=15", database.user(), database.password());
     }
 
-    static DriverManagerDataSource dataSource(Database database) {
+    public static DriverManagerDataSource dataSource(Database database) {
         return new DriverManagerDataSource(database.url(), database.user(), database.password());
     }
 
     /** Creates the fence table and a table {@code note}. */
-    Bench withTables() {
+    public Bench withTables() {
         try {
             execute(new ClassPathResource("db/participant/V1__concordat_fence.sql")
                     .getContentAsString(StandardCharsets.UTF_8));
@@ -100,55 +100,59 @@ final class Bench {
         return new BranchEnlistment(() -> settings, () -> databases, () -> callbacks);
     }
 
-    Bench withLockTimeout(Duration timeout) {
+    public Bench withLockTimeout(Duration timeout) {
         lockTimeout = timeout;
         enlistment = enlistment();
         return this;
     }
 
-    void execute(String sql) {
+    public void execute(String sql) {
         new JdbcTemplate(plain).execute(sql);
     }
 
-    List<String> query(String sql) {
+    public List<String> query(String sql) {
         return new JdbcTemplate(plain)
                 .queryForList(sql, String.class).stream().map(String::valueOf).toList();
     }
 
-    List<String> notes() {
+    public List<String> notes() {
         return query("select text from note order by text");
     }
 
-    List<String> prepared() {
+    public List<String> prepared() {
         return query("select gid from pg_prepared_xacts where database = current_database() order by gid");
     }
 
-    SlotGate slots() {
+    public static boolean isPrepared(JdbcResource resource, Gid gid) {
+        return resource.branches().isPrepared(gid);
+    }
+
+    public SlotGate slots() {
         return slots;
     }
 
-    ParticipatingDatabase participating() {
+    public ParticipatingDatabase participating() {
         return participating;
     }
 
-    PostgresBranchResource resource() {
+    public JdbcResource resource() {
         return resource;
     }
 
-    BranchRegistry book() {
+    public BranchRegistry book() {
         return book;
     }
 
-    BranchKey key(String branch) {
+    public BranchKey key(String branch) {
         return new BranchKey(transaction, new BranchId(branch));
     }
 
     /** Wraps a new driver connection, as a stateless pool would return it. */
-    EnlistingConnection connect() throws SQLException {
+    public Connection connect() throws SQLException {
         return connect(plain.getConnection());
     }
 
-    EnlistingConnection connect(Connection driver) throws SQLException {
+    public Connection connect(Connection driver) throws SQLException {
         return new EnlistingConnection(driver, enlistment, () -> later().getConnection());
     }
 
@@ -161,12 +165,12 @@ final class Bench {
     }
 
     /** Begins another global transaction on this thread. */
-    BranchScope.Binding begin() {
+    public BranchScope.Binding begin() {
         return begin(PrepareMode.ON_RETURN).bind();
     }
 
     /** Creates another global transaction. */
-    BranchScope begin(PrepareMode prepare) {
+    public BranchScope begin(PrepareMode prepare) {
         book = BranchRegistry.ofInitiator(OWNER.participant(), false);
         transaction = newId();
         return new BranchScope(transaction, book, Duration.ofSeconds(30), System::nanoTime, prepare);
@@ -179,12 +183,12 @@ final class Bench {
     }
 
     /** A test's work in a local transaction. */
-    interface Work {
+    public interface Work {
         void on(Connection connection) throws SQLException;
     }
 
     /** Runs one local transaction of a global transaction up to its vote. */
-    void inBranch(Work work) throws SQLException {
+    public void inBranch(Work work) throws SQLException {
         BranchScope.Binding binding = begin();
         try (Connection connection = connect()) {
             local(connection, work);
@@ -193,7 +197,7 @@ final class Bench {
         }
     }
 
-    static void local(Connection connection, Work work) throws SQLException {
+    public static void local(Connection connection, Work work) throws SQLException {
         connection.setAutoCommit(false);
         try {
             work.on(connection);
@@ -204,7 +208,7 @@ final class Bench {
         }
     }
 
-    static void execute(Connection connection, String sql) throws SQLException {
+    public static void execute(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }

@@ -12,6 +12,7 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -232,7 +233,7 @@ class BranchEndingTest {
                 "stock",
                 stock,
                 bench.databases.introductions(),
-                phaseTwo -> new PostgresBranchResource(
+                phaseTwo -> new JdbcResource(
                         phaseTwo,
                         Bench.OWNER,
                         new JdbcFenceJournal(phaseTwo, Bench.OWNER, Duration.ofMillis(200)),

@@ -9,7 +9,7 @@ import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.jdbc.fence.FenceTable;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
@@ -92,7 +92,7 @@ class ClonedDatabaseIT {
     void recoversBranchesThatAReleasedVersionPreparedInTheClone(boolean tagged) throws SQLException {
         BranchKey key = PooledService.newKey(tagged ? "1." + originTag() : "1");
         clone.execute("begin; " + insert("released " + tagged) + "; "
-                + new FenceTable("public").insertWork(Bench.OWNER, key) + "; prepare transaction '"
+                + PostgresParts.publicFence().insertWork(Bench.OWNER, key) + "; prepare transaction '"
                 + new Gid(Bench.OWNER, key, BOUND).format() + "'");
 
         await().atMost(BOUND).untilAsserted(() -> {

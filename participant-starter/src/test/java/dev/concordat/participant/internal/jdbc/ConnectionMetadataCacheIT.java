@@ -2,6 +2,8 @@ package dev.concordat.participant.internal.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.PostgresServer;

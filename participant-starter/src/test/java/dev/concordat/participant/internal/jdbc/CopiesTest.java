@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -94,7 +95,7 @@ class CopiesTest extends TwoDatabases {
         orders.startedAt(5).leadsTo(1, "app", false);
         orders.startedAt(0).leadsTo(1, "app", false).once();
 
-        assertThat(database.resource().isPrepared(gid)).isFalse();
-        assertThat(database.resource().isPrepared(gid)).isTrue();
+        assertThat(database.resource().branches().isPrepared(gid)).isFalse();
+        assertThat(database.resource().branches().isPrepared(gid)).isTrue();
     }
 }

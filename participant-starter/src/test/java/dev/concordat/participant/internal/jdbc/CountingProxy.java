@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * A proxy between driver and server that counts round trips and statements in the wire protocol. A round trip begins
  * when the driver sends after a server response; a statement is a Bind or a simple query.
  */
-final class CountingProxy implements AutoCloseable {
+public final class CountingProxy implements AutoCloseable {
 
     private final ServerSocket listener;
     private final int target;
@@ -30,7 +30,7 @@ final class CountingProxy implements AutoCloseable {
     private final AtomicInteger statements = new AtomicInteger();
     private final List<String> texts = new CopyOnWriteArrayList<>();
 
-    CountingProxy(int target) {
+    public CountingProxy(int target) {
         this.target = target;
         try {
             this.listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -46,25 +46,25 @@ final class CountingProxy implements AutoCloseable {
         thread.start();
     }
 
-    int port() {
+    public int port() {
         return listener.getLocalPort();
     }
 
-    int roundTrips() {
+    public int roundTrips() {
         return roundTrips.get();
     }
 
-    int statements() {
+    public int statements() {
         return statements.get();
     }
 
     /** Returns the parsed or queried SQL, in order. */
-    List<String> texts() {
+    public List<String> texts() {
         return List.copyOf(texts);
     }
 
     /** Resets the counts. Call it while nothing is in flight; the message that closes a connection gets no response. */
-    void reset() {
+    public void reset() {
         answered.set(true);
         roundTrips.set(0);
         statements.set(0);

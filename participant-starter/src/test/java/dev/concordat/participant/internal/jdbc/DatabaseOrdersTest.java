@@ -7,6 +7,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -127,7 +128,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
         assertThatThrownBy(() -> databases.withdraw(key("1"))).hasMessageContaining("is no longer known");
-        second.resource().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
+        second.resource().branches().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
 
         databases.withdraw(key("1"));
 
@@ -150,7 +151,7 @@ class DatabaseOrdersTest extends TwoDatabases {
     void databaseThatPreparedTheBranchIsTriedFirst() throws SQLException {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
-        second.resource().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
+        second.resource().branches().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
         orders.sent().clear();
 
         databases.carryOut(Order.COMMIT, key("1"));

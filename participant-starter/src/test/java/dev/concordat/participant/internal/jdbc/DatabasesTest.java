@@ -7,6 +7,7 @@ import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.Databases.Home;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -14,6 +14,9 @@ import static org.mockito.Mockito.verify;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
@@ -135,13 +138,13 @@ class EnlistingEndsTest {
 
     @Test
     void endedBranchIsNoLongerWatched() throws SQLException {
-        BranchWatch watch = bench.bank.resource().watch();
+        BranchStore store = bench.bank.resource().branches().store();
         update(connection, INSERT);
-        assertThat(watch.endIfIdle()).isFalse();
+        assertThat(PostgresParts.watchesNoBranch(store)).isFalse();
 
         connection.commit();
 
-        assertThat(watch.endIfIdle()).isTrue();
+        assertThat(PostgresParts.watchesNoBranch(store)).isTrue();
     }
 
     /** That connection may already be back in its pool and in use by another caller. */

@@ -111,7 +111,7 @@ class EnlistingOutsideTest {
         update(connection, "select writes()");
         connection.commit();
 
-        assertThat(warning.server.sent()).endsWith("select pg_current_xact_id_if_assigned()", "commit");
+        assertThat(warning.server.sent()).endsWith("select pg_catalog.pg_current_xact_id_if_assigned()", "commit");
         assertThat(output).contains(WARNING);
     }
 

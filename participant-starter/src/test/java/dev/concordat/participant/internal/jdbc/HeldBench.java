@@ -11,6 +11,10 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.dialect.SqlRules;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -46,7 +50,7 @@ final class HeldBench implements OwnConnection {
     /** Commands that start with this text fail. */
     volatile String failing = "nothing";
 
-    private final SqlTexts texts = new SqlTexts();
+    private final SqlRules rules = PostgresParts.rules();
     private final Connection connection = mock();
 
     HeldBench(int most) throws SQLException {
@@ -101,18 +105,25 @@ final class HeldBench implements OwnConnection {
         return BranchTransaction.open(scope.book(), null);
     }
 
-    private BranchTransaction branch(BranchKey key) {
+    private BranchTransaction branch(BranchKey key) throws SQLException {
         DriverView view = mock();
         when(view.state()).thenAnswer(call -> state);
         BranchTransaction branch = mock();
         when(branch.key()).thenReturn(key);
         when(branch.driver()).thenReturn(view);
         when(branch.overlap()).thenReturn(Optional.empty());
-        when(branch.isGone()).thenAnswer(call -> state == DriverView.State.IDLE);
-        when(branch.traits(anyString())).thenAnswer(call -> texts.traits(call.getArgument(0)));
+        OpenBranch open = PostgresParts.openBranch();
+        when(branch.work()).thenReturn(open);
+        when(open.failure())
+                .thenAnswer(call -> state == DriverView.State.FAILED
+                        ? Optional.of(new SQLException(
+                                "A statement of this local transaction had failed, so it was rolled back", "25P02"))
+                        : Optional.empty());
+        when(open.isGone()).thenAnswer(call -> state == DriverView.State.IDLE);
+        when(view.rules()).thenReturn(rules);
         when(branch.end(any(), any())).thenAnswer(call -> {
             sent.add("vote");
-            return new BranchTransaction.Ended(vote, null, null, false);
+            return new BranchEnding.Ended(vote, null, null, false);
         });
         return branch;
     }
@@ -125,6 +136,12 @@ final class HeldBench implements OwnConnection {
     @Override
     public SessionState session() {
         return session;
+    }
+
+    @Override
+    @SuppressWarnings("DirectInvocationOnMock") // tests stub it
+    public boolean isDeclaredReadOnly() throws SQLException {
+        return connection.isReadOnly();
     }
 
     @Override

@@ -10,6 +10,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.protocol.BranchId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,6 +35,8 @@ class HeldConnectionTest {
     @BeforeEach
     void name() throws SQLException {
         when(transaction.key()).thenReturn(new BranchKey(HeldBench.ID, new BranchId("1")));
+        OpenBranch open = PostgresParts.openBranch();
+        when(transaction.work()).thenReturn(open);
         when(connection.unwrap(PGConnection.class)).thenReturn(driver);
     }
 

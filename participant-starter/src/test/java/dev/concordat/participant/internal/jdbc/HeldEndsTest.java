@@ -10,6 +10,7 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
@@ -192,6 +193,6 @@ class HeldEndsTest {
 
         work.rests();
 
-        verify(work.transaction(), never()).rests();
+        verify(work.transaction().work(), never()).rests();
     }
 }

@@ -14,6 +14,9 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -45,7 +48,9 @@ class HeldTransactionTest {
         when(transaction.key()).thenReturn(new BranchKey(ID, new BranchId("1")));
         when(transaction.driver()).thenReturn(driver);
         when(driver.state()).thenReturn(DriverView.State.OPEN);
-        when(all.mark(any())).thenReturn("held");
+        when(all.instance()).thenReturn("i-1");
+        OpenBranch open = PostgresParts.openBranch();
+        when(transaction.work()).thenReturn(open);
         doAnswer(call -> seen.add("savepoint")).when(line).execute(startsWith("savepoint"));
         held = new HeldTransaction(all, transaction, line, Duration.ofSeconds(20));
     }
@@ -127,7 +132,7 @@ class HeldTransactionTest {
     @Test
     void repeatedVoteRequestReturnsTheSameVote() {
         when(transaction.end(any(), any()))
-                .thenReturn(new BranchTransaction.Ended(Vote.PREPARED, null, null, false))
+                .thenReturn(new BranchEnding.Ended(Vote.PREPARED, null, null, false))
                 .thenThrow(new AssertionError("it is prepared already"));
 
         assertThat(held.vote().result()).isEqualTo(Vote.PREPARED);

@@ -10,6 +10,7 @@ import static org.mockito.Mockito.verify;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.CompletableFuture;
@@ -224,9 +225,9 @@ class HeldWorkTest {
         Statement statement = mock();
 
         work.runs(statement);
-        verify(work.transaction()).runs(statement);
+        verify(work.transaction().work()).runs(statement);
         work.rests();
 
-        verify(work.transaction()).rests();
+        verify(work.transaction().work()).rests();
     }
 }

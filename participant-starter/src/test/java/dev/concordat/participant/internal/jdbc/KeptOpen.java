@@ -8,9 +8,9 @@ import java.sql.Statement;
 import java.util.concurrent.Executor;
 
 /** A connection that behaves like a pooled one: closing it leaves the driver's connection open and unchanged. */
-final class KeptOpen extends DelegatingConnection {
+public final class KeptOpen extends DelegatingConnection {
 
-    KeptOpen(Connection delegate) {
+    public KeptOpen(Connection delegate) {
         super(delegate);
     }
 

@@ -71,7 +71,7 @@ class LostAnswerIT {
                 "bank",
                 plain,
                 introductions,
-                phaseTwo -> new PostgresBranchResource(
+                phaseTwo -> new JdbcResource(
                         phaseTwo, OWNER, new JdbcFenceJournal(phaseTwo, OWNER, Duration.ofMillis(200)), callbacks),
                 transaction -> null));
         BranchEnlistment enlistment = new BranchEnlistment(

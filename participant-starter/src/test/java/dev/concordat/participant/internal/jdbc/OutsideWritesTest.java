@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.jdbc.OutsideWrites.Mode;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import java.util.List;
@@ -63,8 +64,6 @@ class OutsideWritesTest {
                 .hasMessageContaining("concordat.participant.writes-outside")
                 .hasMessageContaining("@GlobalTransactional")
                 .hasCause(readOnly);
-        SQLException other = new SQLException("no such table", "42P01");
-        assertThat((Throwable) refusing.explained(other)).isSameAs(other);
     }
 
     /** The server is queried in the first, second, fourth and eighth local transaction. */
@@ -74,7 +73,7 @@ class OutsideWritesTest {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 15; i++) {
-            writes.committing(server.getConnection());
+            writes.committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
         }
 
         assertThat(server.sent()).hasSize(4);
@@ -87,7 +86,7 @@ class OutsideWritesTest {
         OutsideWrites writes = ready(Mode.WARN);
 
         for (int i = 0; i < 2; i++) {
-            writes.committing(server.getConnection());
+            writes.committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
         }
 
         assertThat(server.sent()).hasSize(1);
@@ -98,8 +97,9 @@ class OutsideWritesTest {
     void sendsNoQueryDuringStartupOrWhenNothingIsLogged() throws SQLException {
         ScriptedDatabase server = new ScriptedDatabase("app");
 
-        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0).committing(server.getConnection());
-        ready(Mode.REFUSE).committing(server.getConnection());
+        new OutsideWrites(Mode.WARN, new CallSites(List.of()), () -> 0)
+                .committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
+        ready(Mode.REFUSE).committing(server.getConnection(), PostgresParts.driver(server.getConnection()));
 
         assertThat(server.sent()).isEmpty();
     }

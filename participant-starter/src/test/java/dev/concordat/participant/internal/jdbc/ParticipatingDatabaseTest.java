@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.PrepareMode;
@@ -67,14 +69,14 @@ class ParticipatingDatabaseTest {
 
     @Test
     void changedRoleRefreshesThePrepareRole() throws SQLException {
-        database.resource().owners().roleFor("app");
+        PostgresParts.lookUpRole(database.resource().branches().store(), "app");
         database.introduce();
-        database.resource().owners().roleFor("app");
+        PostgresParts.lookUpRole(database.resource().branches().store(), "app");
         assertThat(askedWhoItIs()).isOne();
 
         server.leadsTo(1, "another", false);
         database.introduce();
-        database.resource().owners().roleFor("app");
+        PostgresParts.lookUpRole(database.resource().branches().store(), "app");
 
         assertThat(askedWhoItIs()).isEqualTo(2);
     }

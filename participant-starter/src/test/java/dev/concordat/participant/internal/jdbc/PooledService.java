@@ -32,7 +32,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** A running Spring Boot service with one HikariCP bean for each of its databases. */
-final class PooledService implements AutoCloseable {
+public final class PooledService implements AutoCloseable {
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final ConfigurableApplicationContext context;
@@ -43,9 +43,9 @@ final class PooledService implements AutoCloseable {
                 DataJpaRepositoriesAutoConfiguration.class,
                 DataJdbcRepositoriesAutoConfiguration.class
             })
-    static class Application {}
+    public static class Application {}
 
-    PooledService(Map<String, Database> databases) {
+    public PooledService(Map<String, Database> databases) {
         context = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .initializers((GenericApplicationContext beans) -> databases.forEach(
@@ -67,14 +67,14 @@ final class PooledService implements AutoCloseable {
         return pool;
     }
 
-    static BranchKey newKey(String branch) {
+    public static BranchKey newKey(String branch) {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         ThreadLocalRandom.current().nextBytes(random);
         return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId(branch));
     }
 
     /** Executes {@code sql} through each DataSource in one call of a new global transaction; returns what is prepared. */
-    List<BranchKey> call(String sql, String... dataSources) {
+    public List<BranchKey> call(String sql, String... dataSources) {
         BranchKey call = newKey("1");
         BranchRegistry book = BranchRegistry.ofCall(call.branch(), Bench.OWNER.participant());
         BranchScope.Binding binding =
@@ -93,15 +93,15 @@ final class PooledService implements AutoCloseable {
                 .toList();
     }
 
-    BranchResource resource() {
-        return context.getBean(BranchResource.class);
+    public BranchResource resource() {
+        return context.getBean(Databases.class);
     }
 
-    Object send(Order order, BranchKey key) {
+    public Object send(Order order, BranchKey key) {
         return resource().carryOut(order, key).result();
     }
 
-    Health health() {
+    public Health health() {
         return Objects.requireNonNull(context.getBean("concordatHealthIndicator", HealthIndicator.class)
                 .health());
     }

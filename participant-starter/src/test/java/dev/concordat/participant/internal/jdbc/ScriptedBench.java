@@ -20,47 +20,47 @@ import java.util.concurrent.atomic.AtomicLong;
  * A test fixture with one scripted participating database and connections that enlist in a global transaction. There is
  * no server.
  */
-final class ScriptedBench implements AutoCloseable {
+public final class ScriptedBench implements AutoCloseable {
 
-    static final TransactionId ID = TransactionId.of(1, new byte[10]);
-    static final String INSERT = "insert into note values ('a')";
+    public static final TransactionId ID = TransactionId.of(1, new byte[10]);
+    public static final String INSERT = "insert into note values ('a')";
 
     /** The initial timeout of a global transaction, measured by {@link #nanos}. */
-    static final Duration TIME = Duration.ofSeconds(30);
+    public static final Duration TIME = Duration.ofSeconds(30);
 
-    final AtomicLong nanos = new AtomicLong();
+    public final AtomicLong nanos = new AtomicLong();
 
-    final ScriptedDatabase server = new ScriptedDatabase("app")
+    public final ScriptedDatabase server = new ScriptedDatabase("app")
             .says("to_regclass", "public")
             .answers("select session_user", "session,current,superuser", new Object[] {"app", "app", false})
             .leadsTo(1, "app", false)
             .says("insert into note", 1);
 
-    final Databases databases = new Databases(new ConnectionMetadataCache());
+    public final Databases databases = new Databases(new ConnectionMetadataCache());
     /** A setting that a test may change before the first statement. */
-    Duration lockTimeout = Duration.ofSeconds(10);
+    public Duration lockTimeout = Duration.ofSeconds(10);
 
-    boolean autoCommitWrites;
-    final DeferredCallbacks callbacks = spy(new DeferredCallbacks());
-    final HeldTransactions held = new HeldTransactions("i-1", 2, callbacks);
-    final BranchRegistry book = BranchRegistry.ofInitiator(Bench.OWNER.participant(), false);
-    final ParticipatingDatabase bank;
-    final EnlistingDataSource dataSource;
-    final BranchEnlistment enlistment;
+    public boolean autoCommitWrites;
+    public final DeferredCallbacks callbacks = spy(new DeferredCallbacks());
+    public final HeldTransactions held = new HeldTransactions("i-1", 2, callbacks);
+    public final BranchRegistry book = BranchRegistry.ofInitiator(Bench.OWNER.participant(), false);
+    public final ParticipatingDatabase bank;
+    public final EnlistingDataSource dataSource;
+    public final BranchEnlistment enlistment;
     private final PrepareMode mode;
     private BranchScope.Binding binding;
 
-    ScriptedBench(PrepareMode mode) throws SQLException {
+    public ScriptedBench(PrepareMode mode) throws SQLException {
         this(mode, OutsideWrites.allowed());
     }
 
-    ScriptedBench(PrepareMode mode, OutsideWrites outside) throws SQLException {
+    public ScriptedBench(PrepareMode mode, OutsideWrites outside) throws SQLException {
         this.mode = mode;
         this.bank = ParticipatingDatabase.behind(
                 "bank",
                 server,
                 databases.introductions(),
-                phaseTwo -> new PostgresBranchResource(
+                phaseTwo -> new JdbcResource(
                         phaseTwo,
                         Bench.OWNER,
                         new JdbcFenceJournal(phaseTwo, Bench.OWNER, Duration.ofMillis(200)),
@@ -88,39 +88,39 @@ final class ScriptedBench implements AutoCloseable {
     }
 
     /** Sets the remaining time of this thread's global transaction. */
-    void timeLeft(Duration timeLeft) {
+    public void timeLeft(Duration timeLeft) {
         binding.close();
         binding = scope(timeLeft).bind();
     }
 
     /** Makes subsequent work part of a call with this caller-assigned branch name. */
-    void isCalled(String branch) {
+    public void isCalled(String branch) {
         binding.close();
         binding = scope(BranchRegistry.ofCall(new BranchId(branch), Bench.OWNER.participant()), TIME)
                 .bind();
     }
 
     /** Unbinds this thread from its global transaction. */
-    void outside() {
+    public void outside() {
         binding.close();
         binding = BranchScope.bindNone();
     }
 
     /** Opens an application connection with its local transaction. No statements are recorded yet. */
-    Connection connection() throws SQLException {
+    public Connection connection() throws SQLException {
         Connection connection = dataSource.getConnection();
         connection.setAutoCommit(false);
         server.sent().clear();
         return connection;
     }
 
-    static void update(Connection connection, String sql) throws SQLException {
+    public static void update(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.executeUpdate(sql);
         }
     }
 
-    boolean hasSent(String piece) {
+    public boolean hasSent(String piece) {
         return server.sent().stream().anyMatch(sql -> sql.contains(piece));
     }
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
 
 /** Tests a driver wrapper that changes the physical connection during one checkout. */
 class SessionSwitchIT {
@@ -70,9 +71,9 @@ class SessionSwitchIT {
         connection.close();
 
         assertThat(bench.notes()).isEmpty();
-        assertThat(DriverView.of(writer).setting("default_transaction_read_only"))
+        assertThat(writer.unwrap(PGConnection.class).getParameterStatus("default_transaction_read_only"))
                 .isEqualTo("off");
-        assertThat(DriverView.of(reader).setting("default_transaction_read_only"))
+        assertThat(reader.unwrap(PGConnection.class).getParameterStatus("default_transaction_read_only"))
                 .isEqualTo("off");
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
@@ -94,7 +96,8 @@ class SlotTest {
         SlotGate.Slot slot = claim();
 
         assertThatThrownBy(() -> slot.prepare(KEY, GID, () -> {
-                    throw new SQLException("maximum number of prepared transactions reached", "53200");
+                    throw new NoSlotException(
+                            new SQLException("maximum number of prepared transactions reached", "53200"));
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("raise max_prepared_transactions");

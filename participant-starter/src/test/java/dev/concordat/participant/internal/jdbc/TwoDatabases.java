@@ -29,7 +29,7 @@ abstract class TwoDatabases {
                 source,
                 server,
                 introductions,
-                phaseTwo -> new PostgresBranchResource(
+                phaseTwo -> new JdbcResource(
                         phaseTwo,
                         Bench.OWNER,
                         new JdbcFenceJournal(phaseTwo, Bench.OWNER, Duration.ofMillis(200)),

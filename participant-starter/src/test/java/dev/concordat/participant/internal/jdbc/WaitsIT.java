@@ -91,7 +91,7 @@ class WaitsIT {
                         Bench.execute(connection, "update note set text = 'mine'");
                     }));
 
-            assertThat(thrown.getSQLState()).isEqualTo(SqlStates.LOCK_NOT_AVAILABLE);
+            assertThat(thrown.getSQLState()).isEqualTo("55P03");
             assertThat(thrown.getMessage()).contains("lock-timeout").contains("note");
             other.rollback();
         }
@@ -112,7 +112,7 @@ class WaitsIT {
                         Bench.execute(connection, "update note set text = 'mine'");
                     }));
 
-            assertThat(thrown.getSQLState()).isEqualTo(SqlStates.LOCK_NOT_AVAILABLE);
+            assertThat(thrown.getSQLState()).isEqualTo("55P03");
             assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThan(Duration.ofMillis(1400));
             other.rollback();
         }

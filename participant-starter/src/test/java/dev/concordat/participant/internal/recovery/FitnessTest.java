@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+import dev.concordat.protocol.ParticipantName;
 import java.sql.Array;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
@@ -21,7 +24,8 @@ class FitnessTest {
     private final DataSource dataSource = Mockito.mock();
     private final Connection connection = Mockito.mock();
     private final ResultSet row = Mockito.mock();
-    private final DatabaseChecker doctor = new DatabaseChecker(dataSource);
+    private final DatabaseChecker doctor =
+            new DatabaseChecker(dataSource, new Gid.Owner("concordat", new ParticipantName("bank")));
 
     FitnessTest() throws SQLException {
         Statement statement = Mockito.mock();
@@ -43,10 +47,10 @@ class FitnessTest {
     @Test
     void onlyAnUnfitDatabaseFailsStartup() throws SQLException {
         finds(10, true);
-        assertThatCode(doctor::examineAtStart).doesNotThrowAnyException();
+        assertThatCode(() -> doctor.examineAtStart("orders")).doesNotThrowAnyException();
 
         finds(10, false);
-        assertThatThrownBy(doctor::examineAtStart)
+        assertThatThrownBy(() -> doctor.examineAtStart("orders"))
                 .isInstanceOfSatisfying(UnfitDatabaseException.class, unfit -> assertThat(unfit.findings())
                         .singleElement()
                         .extracting(Diagnosis::problem)
@@ -58,12 +62,12 @@ class FitnessTest {
     void unreachableDatabaseDoesNotFailStartup() throws SQLException {
         Mockito.when(dataSource.getConnection()).thenThrow(new SQLException("away"));
 
-        assertThatCode(doctor::examineAtStart).doesNotThrowAnyException();
+        assertThatCode(() -> doctor.examineAtStart("orders")).doesNotThrowAnyException();
         assertThatCode(doctor::requireSupportedAtStart).doesNotThrowAnyException();
     }
 
     @Test
-    void onlyPostgresqlIsSupported() throws SQLException {
+    void rejectsAnUnsupportedProduct() throws SQLException {
         DatabaseMetaData metaData = Mockito.mock();
         Mockito.when(connection.getMetaData()).thenReturn(metaData);
         Mockito.when(metaData.getDatabaseProductName()).thenReturn("PostgreSQL", "H2");

@@ -17,6 +17,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -199,7 +200,9 @@ class RecoveryAtStartTest {
 
         try (RecoveryAtStart made = RecoveryAtStart.to(
                 resource,
-                server,
+                () -> new PostgresDialect()
+                        .branches(server)
+                        .blocking(new Gid.Owner("concordat", new ParticipantName("bank"))),
                 owner,
                 coordinators,
                 Duration.ofSeconds(grace),

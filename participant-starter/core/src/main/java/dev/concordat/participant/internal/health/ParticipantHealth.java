@@ -2,7 +2,8 @@ package dev.concordat.participant.internal.health;
 
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.datasource.Member;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,10 +33,10 @@ public final class ParticipantHealth {
 
     /** Runs the checks. */
     public Report check() {
-        List<DataSourceRegistry.Member> members = arrivals.members();
+        List<Member> members = arrivals.members();
         List<String> findings = new ArrayList<>();
         Map<String, Object> report = new LinkedHashMap<>();
-        for (DataSourceRegistry.Member member : members) {
+        for (Member member : members) {
             Map<String, Object> details = details(member, findings);
             if (members.size() == 1) {
                 report.putAll(details);
@@ -63,11 +64,11 @@ public final class ParticipantHealth {
         }
     }
 
-    private Map<String, Object> details(DataSourceRegistry.Member member, List<String> findings) {
+    private Map<String, Object> details(Member member, List<String> findings) {
         Map<String, Object> details = new LinkedHashMap<>();
         try {
-            DatabaseChecker.Vitals vitals = arrivals.admission().examined(member);
-            DatabaseChecker.findings(vitals).stream().map(Diagnosis::problem).forEach(findings::add);
+            Vitals vitals = arrivals.admission().examined(member);
+            vitals.findings().stream().map(Diagnosis::problem).forEach(findings::add);
             details.put("maxPreparedTransactions", vitals.slots());
             details.put("prepared", vitals.prepared().size());
             details.put("oldestInDoubtSeconds", vitals.oldestSeconds());

@@ -1,16 +1,20 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.IndependentPackages;
 import dev.concordat.participant.internal.jdbc.Databases.Home;
-import dev.concordat.protocol.BranchId;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.protocol.PrepareMode;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -24,7 +28,7 @@ public final class BranchEnlistment {
     private final Supplier<DeferredCallbacks> callbacks;
     private final Supplier<OutsideWrites> outside;
     private final IndependentPackages independentPackages;
-    private final SqlTexts texts = new SqlTexts();
+    private final Dialects dialects = new Dialects();
 
     /** The suppliers are called only when a branch begins, because DataSources are created before all other beans. */
     public BranchEnlistment(
@@ -59,6 +63,17 @@ public final class BranchEnlistment {
         return independentPackages;
     }
 
+    DriverView driver(Connection connection) throws SQLException {
+        return dialects.of(connection).driver(connection);
+    }
+
+    /** Returns the participating databases' branches, for rules that depend on their catalogs. */
+    List<BranchStore> stores() {
+        return databases.get().all().stream()
+                .map(database -> database.resource().branches().store())
+                .toList();
+    }
+
     OutsideWrites outside() {
         return outside.get();
     }
@@ -66,11 +81,6 @@ public final class BranchEnlistment {
     /** Whether local transactions of this scope may be held open, on a connection that other calls have used before. */
     boolean mayHold(BranchScope scope) {
         return scope.prepare() == PrepareMode.ON_REQUEST || settings.get().prepare() == PrepareMode.ON_REQUEST;
-    }
-
-    /** Whether the SQL changes session state, which would leak into a held connection or stay behind on this one. */
-    boolean setsSession(BranchScope scope, String sql) {
-        return mayHold(scope) && texts.traits(sql).setsSession();
     }
 
     /**
@@ -97,22 +107,32 @@ public final class BranchEnlistment {
             throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
         }
         HeldTransactions held = home.database().resource().held();
-        boolean readOnly = connection.isReadOnly();
+        boolean readOnly = driver.isReadOnly(connection);
         boolean joins = mayHold(scope) && held.holds(scope.transaction());
         SlotGate.Slot slot = readOnly || joins ? SlotGate.none() : claim(scope, home);
         try {
             // A read-only transaction with no earlier held work to read does not need to hold a connection.
             if (joins || (mayHold(scope) && !readOnly)) {
-                return held.begin(scope, home.tag(), own, founded -> {
-                    BranchId name = BranchTransaction.open(scope.book(), home.tag());
-                    return new BranchTransaction(
-                            scope, name, settings.get(), home, texts, DriverView.of(founded), slot);
-                });
+                return held.begin(
+                        scope, home.tag(), own, founded -> transaction(scope, home, driver(founded), false, slot));
             }
-            return EarlyBranch.open(scope, settings.get(), home, connection, callbacks.get(), texts, driver, slot);
+            return EarlyBranch.begin(
+                    scope, transaction(scope, home, driver, readOnly, slot), connection, callbacks.get());
         } finally {
             slot.giveBack();
         }
+    }
+
+    private BranchTransaction transaction(
+            BranchScope scope, Home.At home, DriverView driver, boolean readOnly, SlotGate.Slot slot) {
+        BranchKey key = scope.key(BranchTransaction.open(scope.book(), home.tag()));
+        BranchSettings now = settings.get();
+        return new BranchTransaction(
+                scope.book(),
+                new BranchStart(
+                        now.owner(), key, driver, home.reached(), now.lockTimeout(), scope.timeLeft(), readOnly),
+                new BranchTransaction.Site(home.database().resource().branches(), home.tag(), home.isReplica()),
+                slot);
     }
 
     private static SlotGate.Slot claim(BranchScope scope, Home.At home) {
@@ -143,24 +163,5 @@ public final class BranchEnlistment {
     /** Whether statements outside a local transaction are prevented from writing. */
     boolean closesAutoCommit() {
         return !settings.get().allowAutoCommitWrites();
-    }
-
-    /** Rejects statements that would take effect immediately although the server allows them in read-only mode. */
-    void checkAutoCommit(BranchScope scope, @Nullable String sql) {
-        if (sql == null || !closesAutoCommit()) {
-            return;
-        }
-        SqlTraits traits = texts.traits(sql);
-        if (SqlTraits.mayEndReadOnly(sql) || LargeObjects.areWrittenBy(sql)) {
-            throw Refusals.writesOutside(scope.transaction(), null);
-        }
-        if (traits.endsTransaction() != null) {
-            throw Refusals.transactionCommand(scope.transaction(), traits.endsTransaction());
-        }
-        if (traits.mentionsNotify()
-                || databases.get().all().stream()
-                        .anyMatch(database -> database.resource().notifiers().areMentionedIn(sql))) {
-            throw Refusals.notifiesOutside(scope.transaction());
-        }
     }
 }

@@ -2,96 +2,49 @@ package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
-import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.Vote;
 import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the database transaction of a branch from its first statement to its vote. The starter sends no SQL of its own
- * before that statement. Used by one thread at a time: the one that works in the transaction.
+ * The database transaction of a branch, with its name and its slot. Used by one thread at a time: the one that works in
+ * the transaction.
  */
 final class BranchTransaction {
 
     private static final Logger LOG = LoggerFactory.getLogger(BranchTransaction.class);
 
-    /** Tracking more distinct queries is not worth the cost. */
-    private static final int MAX_QUERIES = 20;
-
-    private final BranchKey key;
+    private final BranchStart start;
+    private final Site site;
     private final @Nullable BranchKey givenOut;
-    private final BranchSettings settings;
-    private final Databases.Home.At home;
-    private final PostgresBranchResource resource;
-    private final SqlTexts texts;
-    private final DriverView driver;
-    private final int backend;
-    private final StatementWait waiting;
-    private final String usualBound;
     private final SlotGate.Slot slot;
-    private boolean written;
-    private boolean mayNotify;
-    private boolean executed;
-    private boolean wasOpen;
-    private boolean passedBy;
-    private boolean mayBound;
-    private boolean seemsToRead = true;
-    private final Set<String> queries = new HashSet<>();
+    private final OpenBranch open;
 
     /**
-     * The result of ending the transaction.
+     * The database in which a branch runs.
      *
-     * @param gid name of the prepared transaction; null unless the vote is {@code prepared}
-     * @param problem the failure that occurred while ending it, if any
-     * @param elsewhere whether it was ended by SQL, so that its outcome is unknown
+     * @param tag suffix of the database's branch ids; null if there is no other database
+     * @param replica whether the connection reached a standby, where phase two could not finish the branch
      */
-    record Ended(Vote vote, @Nullable Gid gid, @Nullable Exception problem, boolean elsewhere) {}
+    record Site(PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
-    /**
-     * Starts tracking a transaction.
-     *
-     * @param name the id that {@link #open} assigned in this scope
-     */
-    BranchTransaction(
-            BranchScope scope,
-            BranchId name,
-            BranchSettings settings,
-            Databases.Home.At home,
-            SqlTexts texts,
-            DriverView driver,
-            SlotGate.Slot slot) {
-        this.key = new BranchKey(scope.transaction(), name);
-        this.settings = settings;
-        this.home = home;
-        this.resource = home.database().resource();
-        this.givenOut = home.tag() == null
+    /** The key of {@code start} has the id that {@link #open} assigned in {@code book}. */
+    BranchTransaction(BranchRegistry book, BranchStart start, Site site, SlotGate.Slot slot) {
+        this.start = start;
+        this.site = site;
+        this.givenOut = site.tag() == null
                 ? null
-                : scope.book()
-                        .givenOut(name, home.tag())
-                        .map(before -> new BranchKey(scope.transaction(), before))
+                : book.givenOut(start.key().branch(), site.tag())
+                        .map(start.key()::withBranch)
                         .orElse(null);
-        this.texts = texts;
-        this.driver = driver;
-        this.backend = home.reached().backend();
-        this.waiting = new StatementWait(key, backend, settings.lockTimeout());
-        boolean boundsItself = home.reached().boundsWaits();
-        if (boundsItself) {
-            waiting.boundByTheApplication();
-        }
-        this.usualBound = boundsItself
-                ? home.reached().lockTimeout()
-                : settings.lockTimeout().toMillis() + "ms";
-        resource.watch().add(waiting);
+        this.open = site.branches().store().open(start);
         this.slot = slot;
         slot.isTaken();
     }
@@ -102,113 +55,25 @@ final class BranchTransaction {
     }
 
     BranchKey key() {
-        return key;
-    }
-
-    /**
-     * Returns the key without the database tag, by which the caller knows the branch; null if no caller assigned one.
-     */
-    @Nullable
-    BranchKey givenOut() {
-        return givenOut;
-    }
-
-    /** Whether it began on a replica, where phase two could not finish it. */
-    boolean isOnReplica() {
-        return home.isReplica();
+        return start.key();
     }
 
     DriverView driver() {
-        return driver;
+        return start.driver();
     }
 
-    PostgresBranchResource resource() {
-        return resource;
+    PreparedBranches branches() {
+        return site.branches();
     }
 
-    /** Returns the traits of an SQL text. */
-    SqlTraits traits(String sql) {
-        return texts.traits(sql);
-    }
-
-    /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
-    void uses(@Nullable String sql) {
-        if (sql == null) {
-            seemsToRead = false;
-            return;
-        }
-        SqlTraits traits = texts.traits(sql);
-        seemsToRead &= traits.seemsToRead() && queries.size() < MAX_QUERIES;
-        if (seemsToRead) {
-            queries.add(sql);
-        }
-        if (traits.endsTransaction() != null) {
-            throw Refusals.transactionCommand(key.transaction(), traits.endsTransaction());
-        }
-        mayNotify |= traits.mentionsNotify() || resource.notifiers().areMentionedIn(sql);
-        if (traits.mentionsLockTimeout()) {
-            mayBound = true;
-            waiting.boundByTheApplication();
-        }
-    }
-
-    void runs(Statement statement) {
-        executed = true;
-        waiting.begins(statement);
-    }
-
-    void rests() {
-        waiting.ends();
-        wasOpen |= driver.state() == DriverView.State.OPEN || driver.state() == DriverView.State.FAILED;
-    }
-
-    /** Whether the database transaction was open and has since ended. */
-    boolean isGone() {
-        return wasOpen && driver.state() == DriverView.State.IDLE;
-    }
-
-    /** Records that the driver's connection was unwrapped, so statements on it cannot be observed. */
-    void isPassedBy() {
-        passedBy = true;
-        waiting.passedBy();
-    }
-
-    /** Records that the server reported written rows, which saves the query for writes. */
-    void hasWritten() {
-        written = true;
-    }
-
-    /** Whether the transaction is known to have written or may have notified, without querying the server. */
-    boolean isKnownToDoMore() {
-        return written || mayNotify;
-    }
-
-    private BranchEnding.Traces traces() {
-        return new BranchEnding.Traces(
-                written, mayNotify, executed, wasOpen || passedBy, seemsToRead && !mayNotify && !passedBy);
-    }
-
-    /**
-     * Records that the transaction wrote although it seemed to only read. Its queries are no longer assumed to be
-     * read-only.
-     */
-    void hasWrittenUnseen() {
-        texts.haveWritten(queries);
-    }
-
-    /** Returns the statement that limits the lock wait of PREPARE. */
-    String waitBound() {
-        return mayBound || passedBy ? GuardedPrepare.boundUnlessSet(usualBound) : GuardedPrepare.bound(usualBound);
-    }
-
-    /** Returns the exception to throw for a failed statement. */
-    Exception explains(SQLException e) {
-        return waiting.explains(e);
+    /** Returns the dialect's side of the transaction, which observes its statements. */
+    OpenBranch work() {
+        return open;
     }
 
     /** Stops monitoring the transaction and releases its slot, as no more work follows. */
     void isOver() {
-        resource.watch().remove(waiting);
+        open.isOver();
         slot.isOver();
     }
 
@@ -218,14 +83,14 @@ final class BranchTransaction {
      */
     Optional<String> overlap() {
         try {
-            return resource.overlap(key, backend).map(LockInspector.Overlap::explanation);
+            return branches().overlap(key(), start.session().backend());
         } catch (RuntimeException e) {
             // The check only improves an error message.
             LOG.debug(
                     "Could not determine whether a branch conflicted with"
                             + " another branch's rows, transaction={}, branch={}",
-                    key.transaction(),
-                    key.branch(),
+                    key().transaction(),
+                    key().branch(),
                     e);
             return Optional.empty();
         }
@@ -237,10 +102,10 @@ final class BranchTransaction {
      *
      * @param timeLeft time until the deadline, never negative
      */
-    Ended end(Connection connection, Duration timeLeft) {
-        resource.watch().remove(waiting);
+    BranchEnding.Ended end(Connection connection, Duration timeLeft) {
+        open.isOver();
         try {
-            return new BranchEnding(this, settings, slot, traces()).vote(connection, timeLeft);
+            return new BranchEnding(start, open, branches(), slot, givenOut, site.replica()).vote(connection, timeLeft);
         } finally {
             slot.isOver();
         }

@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import java.util.List;
 
 /**

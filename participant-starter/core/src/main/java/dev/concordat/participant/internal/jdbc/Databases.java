@@ -6,6 +6,8 @@ import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.OrderRouting;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.protocol.CommitResult;
 import java.sql.Connection;
 import java.sql.SQLException;

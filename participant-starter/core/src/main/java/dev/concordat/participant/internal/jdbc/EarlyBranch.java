@@ -30,17 +30,18 @@ final class EarlyBranch extends LocalBranch {
         this.callbacks = callbacks;
     }
 
-    static EarlyBranch open(
-            BranchScope scope,
-            BranchSettings settings,
-            Databases.Home.At home,
-            Connection connection,
-            DeferredCallbacks callbacks,
-            SqlTexts texts,
-            DriverView driver,
-            SlotGate.Slot slot) {
-        BranchId name = BranchTransaction.open(scope.book(), home.tag());
-        BranchTransaction transaction = new BranchTransaction(scope, name, settings, home, texts, driver, slot);
+    /** Begins the transaction on the connection. If that fails, the branch is refused. */
+    static EarlyBranch begin(
+            BranchScope scope, BranchTransaction transaction, Connection connection, DeferredCallbacks callbacks)
+            throws SQLException {
+        BranchId name = transaction.key().branch();
+        try {
+            transaction.work().begin(connection);
+        } catch (SQLException | RuntimeException e) {
+            transaction.isOver();
+            scope.book().voted(name, Vote.REFUSED, LocalWorks.current(), "it could not be started: " + e);
+            throw e;
+        }
         return new EarlyBranch(scope, name, transaction, connection, callbacks);
     }
 
@@ -51,7 +52,7 @@ final class EarlyBranch extends LocalBranch {
 
     @Override
     void commit() throws SQLException {
-        BranchTransaction.Ended ended = transaction().end(connection, scope().timeLeft());
+        BranchEnding.Ended ended = transaction().end(connection, scope().timeLeft());
         if (ended.elsewhere()) {
             setRollbackOnly();
         }
@@ -62,7 +63,7 @@ final class EarlyBranch extends LocalBranch {
             return;
         }
         callbacks.defer(key());
-        transaction().resource().earlier().prepared(key().transaction(), work.definition());
+        transaction().branches().earlier().prepared(key().transaction(), work.definition());
         if (ended.problem() == null) {
             LOG.debug("Branch prepared, transaction={}, branch={}", key().transaction(), name());
         } else {
@@ -78,24 +79,29 @@ final class EarlyBranch extends LocalBranch {
     void rollBack() throws SQLException {
         transaction().overlap().ifPresent(scope()::hint);
         try {
-            connection.rollback();
+            transaction().work().rollBack(connection);
         } finally {
             isLost();
         }
     }
 
-    /** A transaction that has only read is rolled back without counting as missing work. */
+    /**
+     * A transaction that has only read is rolled back without counting as missing work. One that only seems to have
+     * read votes, so that the writes of its queries are kept.
+     */
     @Override
     void isLeftOpen() throws SQLException {
-        if (transaction().isGone() || transaction().isKnownToDoMore() || EnlistingConnection.hasWritten(connection)) {
-            rollBack();
-            return;
-        }
-        try {
-            connection.rollback();
-        } finally {
-            transaction().isOver();
-            scope().book().leftAfterReading(name());
+        switch (transaction().work().leftOpen(connection)) {
+            case WRITTEN -> rollBack();
+            case UNKNOWN -> commit();
+            case READ -> {
+                try {
+                    transaction().work().rollBack(connection);
+                } finally {
+                    transaction().isOver();
+                    scope().book().leftAfterReading(name());
+                }
+            }
         }
     }
 

@@ -3,7 +3,8 @@ package dev.concordat.participant.internal.jdbc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalTransactions;
-import dev.concordat.participant.internal.jdbc.EnlistingDataSource.Again;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -24,18 +25,19 @@ import org.springframework.jdbc.datasource.ConnectionProxy;
  */
 final class EnlistingConnection extends WatchedConnection implements ConnectionProxy, OwnConnection {
 
+    /** Stands for a query that the driver sends by itself. */
+    private static final String ANY_QUERY = "select 1";
+
     private final BranchEnlistment enlistment;
     private final Again again;
+    private final SessionGuard guard;
+    private final UnenlistedWork unenlisted;
     private boolean readOnlyByWish;
     private SessionState session = SessionState.UNTOUCHED;
-    private @Nullable DriverView driver;
-    private @Nullable ReadOnlySession readOnly;
     private final Optional<LocalTransactions.Begun> acquiredIn = LocalTransactions.innermost();
     private boolean independent;
     private boolean ofIndependentCode;
     private @Nullable LocalBranch branch;
-    private @Nullable BranchScope outside;
-    private boolean hasWrittenOutside;
     private boolean unwrapped;
     private boolean commitFailed;
 
@@ -44,6 +46,14 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         super(delegate);
         this.enlistment = enlistment;
         this.again = again;
+        this.guard = new SessionGuard(delegate, enlistment, () -> branch != null);
+        this.unenlisted = new UnenlistedWork(guard, enlistment);
+    }
+
+    /** Supplies another connection like the first one, which is fetched lazily on first use. */
+    @FunctionalInterface
+    interface Again {
+        Connection get() throws SQLException;
     }
 
     /** Code of the independent packages took this connection from the DataSource itself, and manages its transactions. */
@@ -53,8 +63,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     @Override
     void delegateTo(Connection other) {
-        driver = null;
-        readOnly = null;
+        guard.switchTo(other);
         super.delegateTo(other);
     }
 
@@ -78,14 +87,20 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     @Override
     public void giveAway() throws SQLException {
-        readOnlyByWish = delegate().isReadOnly();
+        readOnlyByWish = isDeclaredReadOnly();
         delegateToAnother();
+    }
+
+    @Override
+    public boolean isDeclaredReadOnly() throws SQLException {
+        return guard.driver().isReadOnly(delegate());
     }
 
     @Override
     public void giveBack() throws SQLException {
         Connection own = delegate();
-        boolean unseen = driver().state() == DriverView.State.OPEN || driver().state() == DriverView.State.FAILED;
+        boolean unseen = guard.driver().state() == DriverView.State.OPEN
+                || guard.driver().state() == DriverView.State.FAILED;
         boolean written = unseen && hasWritten(own);
         giveAway();
         if (unseen) {
@@ -100,10 +115,9 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    static boolean hasWritten(Connection own) {
-        try (Statement statement = own.createStatement();
-                ResultSet row = statement.executeQuery("select pg_catalog.pg_current_xact_id_if_assigned()")) {
-            return row.next() && row.getString(1) != null;
+    private boolean hasWritten(Connection own) {
+        try {
+            return guard.driver().hasWritten(own);
         } catch (SQLException e) {
             // A failed transaction cannot be queried, so assume that it has written.
             return true;
@@ -128,6 +142,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     @Override
     public Savepoint setSavepoint() throws SQLException {
         forStatements();
+        beforeImplicitBegin();
         Savepoint[] made = new Savepoint[1];
         onLine(() -> made[0] = super.setSavepoint());
         return made[0];
@@ -136,6 +151,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     @Override
     public Savepoint setSavepoint(String name) throws SQLException {
         forStatements();
+        beforeImplicitBegin();
         Savepoint[] made = new Savepoint[1];
         onLine(() -> made[0] = super.setSavepoint(name));
         return made[0];
@@ -162,29 +178,6 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
     }
 
-    /** Resolves the driver view on first use, so that a lazy connection is not fetched just to inspect it. */
-    private DriverView driver() throws SQLException {
-        followSession();
-        DriverView known = driver;
-        if (known == null) {
-            known = DriverView.of(delegate());
-            driver = known;
-        }
-        return known;
-    }
-
-    /** Drops the cached state of a session that a driver wrapper has left. A branch stays with its original session. */
-    private void followSession() throws SQLException {
-        if (branch == null && driver != null && !driver.isSessionOf(delegate())) {
-            ReadOnlySession former = readOnly;
-            readOnly = null;
-            driver = DriverView.of(delegate());
-            if (former != null) {
-                former.offInFormerSession();
-            }
-        }
-    }
-
     /** Rolls back both sessions and marks the global transaction rollback-only if a branch has changed its session. */
     private void requireSameSession(LocalBranch current) throws SQLException {
         DriverView began = current.transaction().driver();
@@ -193,23 +186,8 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         }
         current.scope().book().setRollbackOnly("vote-refused", "the driver switched its physical connection");
         began.rollBack();
-        DriverView.of(delegate()).rollBack();
+        enlistment.driver(delegate()).rollBack();
         throw Refusals.sessionSwitched(current.key().transaction());
-    }
-
-    private void writeAgain() throws SQLException {
-        followSession();
-        if (readOnly != null) {
-            readOnly.off();
-        }
-    }
-
-    private void readOnly() throws SQLException {
-        followSession();
-        if (readOnly == null) {
-            readOnly = new ReadOnlySession(delegate(), driver());
-        }
-        readOnly.on();
     }
 
     @Override
@@ -225,11 +203,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     @Override
     public void setReadOnly(boolean on) throws SQLException {
         readOnlyByWish = on;
-        if (readOnly != null && !unwrapped && delegate().getAutoCommit()) {
-            // A wrapper may return this session to a pool of its own now. The next statement sets the guard again.
-            writeAgain();
-        }
-        super.setReadOnly(on);
+        guard.setReadOnly(on, unwrapped);
     }
 
     @Override
@@ -241,7 +215,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
             commit();
         }
         if (!on) {
-            openOrClose();
+            unenlisted.allowIfPermitted();
         }
         delegate().setAutoCommit(on);
         independent = false;
@@ -250,7 +224,11 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     /** Enlists or guards the connection before an operation; {@code sql} is the statement's text, if known. */
     void entering(@Nullable String sql) throws SQLException {
         Optional<BranchScope> scope = BranchScope.current();
-        if (branch == null && sql != null && scope.isPresent() && enlistment.setsSession(scope.get(), sql)) {
+        if (branch == null
+                && sql != null
+                && scope.isPresent()
+                && enlistment.mayHold(scope.get())
+                && guard.driver().rules().traits(sql).setsSession()) {
             session = session.touchedToo();
         }
         LocalBranch current = branch;
@@ -265,46 +243,11 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
             }
             current.uses(sql);
         } else if (scope.isEmpty() || independent) {
-            openOrClose();
-        } else if (delegate().getAutoCommit()
-                && enlistment.independentPackages().isCaller()) {
-            outside = null;
-            writeAgain();
+            unenlisted.allowIfPermitted();
         } else if (delegate().getAutoCommit()) {
-            outside = scope.get();
-            enlistment.checkAutoCommit(scope.get(), sql);
-            if (enlistment.closesAutoCommit()) {
-                readOnly();
-            }
+            unenlisted.autoCommit(scope.get(), sql);
         } else {
             begin(scope.get(), sql);
-        }
-    }
-
-    /**
-     * Allows writes outside a branch, unless the service may write only in global transactions, or the thread was
-     * started in a global transaction but has no transaction context.
-     */
-    private void openOrClose() throws SQLException {
-        if (BranchScope.current().isEmpty()
-                && (enlistment.outside().areRefused()
-                        || BranchScope.strayedFrom().isPresent())) {
-            close(delegate().getAutoCommit() || (readOnly != null && readOnly.isOn()));
-        } else {
-            writeAgain();
-        }
-    }
-
-    /**
-     * Makes the session or the current transaction read-only. A session setting applies only to later transactions, so
-     * one that begins now needs its own setting.
-     */
-    private void close(boolean session) throws SQLException {
-        DriverView.State state = driver().state();
-        if (session) {
-            readOnly();
-        } else if (state != DriverView.State.OPEN && state != DriverView.State.FAILED) {
-            new ReadOnlySession(delegate(), driver()).onForThisTransaction();
         }
     }
 
@@ -314,14 +257,13 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
             return;
         }
         if (scope.isReadOnly()) {
-            scope.markRead();
-            if (sql != null && SqlTraits.mayLeaveReadOnlyTransaction(sql)) {
-                throw scope.rejectWrite("a statement tried to leave the read-only transaction", null);
-            }
-            close(false);
+            unenlisted.readOnlyCall(scope, sql);
             return;
         }
-        LocalBranch opened = enlistment.newBranch(scope, delegate(), driver(), this);
+        if (sql != null && guard.driver().rules().precedesTransaction(sql)) {
+            return;
+        }
+        LocalBranch opened = enlistment.newBranch(scope, delegate(), guard.driver(), this);
         if (opened instanceof HeldWork) {
             delegateTo(opened.connection());
         }
@@ -353,13 +295,15 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     /** Called before a statement is sent; returns the transaction state before that statement. */
     DriverView.State starts(Statement statement) throws SQLException {
-        DriverView now = driver();
+        DriverView now = guard.driver();
         Optional<BranchScope> scope = BranchScope.current();
         if (scope.isPresent() && !independent && !now.isSessionOf(statement)) {
             throw Refusals.sessionSwitched(scope.get().transaction());
         }
         if (branch != null) {
             branch.runs(statement);
+        } else if (scope.isEmpty()) {
+            now.resetBranchSettings(delegate());
         }
         return now.state();
     }
@@ -374,14 +318,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     void left(DriverView.State before, boolean written) throws SQLException {
         LocalBranch current = branch;
         if (current == null) {
-            if (outside != null && readOnly != null && readOnly.wasSwitchedOff()) {
-                outside.book().setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
-                throw Refusals.writesOutside(outside.transaction(), null);
-            }
-            if (written && BranchScope.current().isEmpty()) {
-                hasWrittenOutside = true;
-                enlistment.outside().written();
-            }
+            unenlisted.succeeded(written);
             return;
         }
         current.rests();
@@ -394,7 +331,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     private void checkNotOver(LocalBranch current, DriverView.State before) throws SQLException {
         boolean wasOpen = before == DriverView.State.OPEN || before == DriverView.State.FAILED;
-        if (wasOpen && driver().state() == DriverView.State.IDLE) {
+        if (wasOpen && guard.driver().state() == DriverView.State.IDLE) {
             branch = null;
             throw current.endedElsewhere();
         }
@@ -404,19 +341,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     Exception failed(SQLException e, DriverView.State before) throws SQLException {
         LocalBranch current = branch;
         if (current == null) {
-            if (SqlStates.READ_ONLY_TRANSACTION.equals(e.getSQLState())) {
-                BranchScope.refuseOnStrayThread();
-                Optional<BranchScope> unlisted = BranchScope.current().filter(BranchScope::isReadOnly);
-                if (unlisted.isPresent()) {
-                    return unlisted.get().rejectWrite("a statement tried to write", e);
-                }
-            }
-            return outside != null
-                            && readOnly != null
-                            && readOnly.isOn()
-                            && SqlStates.READ_ONLY_TRANSACTION.equals(e.getSQLState())
-                    ? Refusals.writesOutside(outside.transaction(), e)
-                    : enlistment.outside().explained(e);
+            return unenlisted.failed(e);
         }
         Exception explained = current.explains(e);
         current.rests();
@@ -432,9 +357,9 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     @Override
     public void commit() throws SQLException {
         if (branch == null
-                && driver != null
+                && guard.knownDriver() != null
                 && !delegate().getAutoCommit()
-                && driver().state() != DriverView.State.IDLE) {
+                && guard.driver().state() != DriverView.State.IDLE) {
             // Work on the unwrapped driver connection has bypassed this wrapper.
             entering(null);
         }
@@ -442,7 +367,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         branch = null;
         if (ending == null) {
             independent = false;
-            committingOutside();
+            unenlisted.committing();
             delegate().commit();
             return;
         }
@@ -462,18 +387,6 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
      */
     private boolean isClosedByFailedCommit() throws SQLException {
         return commitFailed && branch == null && delegate().isClosed();
-    }
-
-    private void committingOutside() throws SQLException {
-        boolean known = hasWrittenOutside;
-        hasWrittenOutside = false;
-        if (!known
-                && driver != null
-                && BranchScope.current().isEmpty()
-                && driver.state() != DriverView.State.IDLE
-                && !delegate().isReadOnly()) {
-            enlistment.outside().committing(delegate());
-        }
     }
 
     @Override
@@ -506,26 +419,11 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                     leave(left);
                 }
             }
-            writeAgainBeforeThePool();
+            guard.offBeforeThePool();
         } finally {
             lost();
             delegate().close();
         }
-    }
-
-    /**
-     * Resets read-only mode outside a transaction, because the pool's rollback would undo a setting made inside one.
-     */
-    private void writeAgainBeforeThePool() throws SQLException {
-        followSession();
-        if (readOnly == null || delegate().isClosed()) {
-            return;
-        }
-        if (readOnly.isOn() && !delegate().getAutoCommit()) {
-            delegate().rollback();
-            delegate().setAutoCommit(true);
-        }
-        readOnly.offOrAbort();
     }
 
     @Override
@@ -572,6 +470,9 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                     if (method.getName().equals("getConnection")) {
                         return this;
                     }
+                    if (method.getReturnType() == ResultSet.class) {
+                        beforeImplicitBegin();
+                    }
                     try {
                         return method.invoke(real, arguments);
                     } catch (InvocationTargetException e) {
@@ -592,6 +493,16 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
             }
         }
         return delegate();
+    }
+
+    @Override
+    void beforeImplicitBegin() throws SQLException {
+        if (branch == null
+                && BranchScope.current().isPresent()
+                && !delegate().getAutoCommit()
+                && guard.driver().beginsExplicitly()) {
+            entering(ANY_QUERY);
+        }
     }
 
     /** Rejects a statement that was created on a physical connection that this wrapper no longer uses. */

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
+import dev.concordat.participant.internal.jdbc.EnlistingConnection.Again;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -62,11 +63,5 @@ public final class EnlistingDataSource extends DelegatingDataSource {
             enlisting.belongsToIndependentCode();
         }
         return enlisting;
-    }
-
-    /** Supplies another connection like the first one, which is fetched lazily on first use. */
-    @FunctionalInterface
-    interface Again {
-        Connection get() throws SQLException;
     }
 }

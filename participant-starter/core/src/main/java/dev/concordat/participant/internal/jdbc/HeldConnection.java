@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
-import org.postgresql.PGConnection;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,11 +71,11 @@ final class HeldConnection {
         boolean free = false;
         try {
             if (!line.isHeldByCurrentThread() && line.isLocked()) {
-                connection.unwrap(PGConnection.class).cancelQuery();
+                transaction.work().conversation().cancel(connection);
             }
             free = line.tryLock(CANCEL_PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
             if (free) {
-                connection.rollback();
+                transaction.work().rollBack(connection);
                 giveBack();
             } else {
                 abort();

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -33,7 +34,6 @@ public final class HeldTransactions implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldTransactions.class);
     private static final int MAX_REMEMBERED = 10_000;
-    private static final int MARKED_INSTANCE = 31;
     private static final Duration KEPT = Duration.ofHours(1);
     private static final LocalWork NOT_BEGUN = new LocalWork("", true);
     private static final Duration NEVER = Duration.ofDays(10_000);
@@ -74,25 +74,15 @@ public final class HeldTransactions implements AutoCloseable {
         return callbacks;
     }
 
-    /** Returns the session's {@code application_name} while it is held, by which other instances find the holder. */
-    String mark(BranchKey key) {
-        return markOf(key.transaction()) + marked(instance);
-    }
-
-    /** Shortens the instance id to fit a name of 63 bytes. Keeps the end, where process incarnations differ. */
+    /** Shortens the instance id to fit a mark. Keeps the end, where process incarnations differ. */
     public static String marked(String instance) {
-        return instance.substring(Math.max(0, instance.length() - MARKED_INSTANCE))
+        return instance.substring(Math.max(0, instance.length() - ConversationSql.MARK_LENGTH))
                 .replaceAll("[^A-Za-z0-9._-]", "?");
     }
 
-    /** Whether the text after the {@link #markOf} prefix identifies this instance. */
+    /** Whether the mark of a held session identifies this instance. */
     public static boolean isMark(String mark, String instance) {
         return mark.equals(marked(instance));
-    }
-
-    /** Returns the {@code application_name} prefix of sessions that hold a branch of this transaction. */
-    static String markOf(TransactionId transaction) {
-        return "held " + transaction.value() + " ";
     }
 
     /** Whether this instance holds a branch of this transaction open. */
@@ -120,7 +110,7 @@ public final class HeldTransactions implements AutoCloseable {
                 return beginFirst(scope, there, own);
             }
             there.checkSession(own.session());
-            boolean onlyReads = own.present().isReadOnly();
+            boolean onlyReads = own.isDeclaredReadOnly();
             own.giveBack();
             HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.book(), tag), there, onlyReads);
             try {

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -95,7 +96,7 @@ final class HeldWork extends LocalBranch {
         if (sql == null) {
             return;
         }
-        SqlTraits traits = transaction().traits(sql);
+        SqlTraits traits = transaction().driver().rules().traits(sql);
         seemsToRead &= traits.seemsToRead();
         if (traits.setsSession()) {
             held.sessionIsTouched();

@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -12,7 +13,7 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** A local transaction of the application inside a global transaction, as seen by its connection. */
-abstract sealed class LocalBranch permits EarlyBranch, HeldWork {
+abstract class LocalBranch {
 
     private final BranchScope scope;
     private final BranchId name;
@@ -65,37 +66,37 @@ abstract sealed class LocalBranch permits EarlyBranch, HeldWork {
 
     /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
     void uses(@Nullable String sql) throws SQLException {
-        transaction.uses(sql);
+        transaction.work().uses(sql);
     }
 
     /** Called before a statement is sent. {@link #rests} follows, whether or not the statement succeeds. */
     void runs(Statement statement) throws SQLException {
-        transaction.runs(statement);
+        transaction.work().runs(statement);
     }
 
     /** Records that no statement is in flight. */
     void rests() {
-        transaction.rests();
+        transaction.work().rests();
     }
 
     /** Whether the database transaction was open and has since ended. */
     boolean isGone() {
-        return transaction.isGone();
+        return transaction.work().isGone();
     }
 
     /** Records that the driver's connection was unwrapped. */
     final void isPassedBy() {
-        transaction.isPassedBy();
+        transaction.work().isPassedBy();
     }
 
     /** Records that the server reported written rows. */
     final void hasWritten() {
-        transaction.hasWritten();
+        transaction.work().hasWritten();
     }
 
     /** Returns the exception to throw for a failed statement. */
     final Exception explains(SQLException e) {
-        return transaction.explains(e);
+        return transaction.work().explains(e);
     }
 
     /**

@@ -2,13 +2,11 @@ package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.CallSites;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.sql.Connection;
-import java.sql.ResultSet;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,9 +60,9 @@ public final class OutsideWrites {
         return ready && mode == Mode.REFUSE;
     }
 
-    /** Replaces the server's read-only error with an explanation of the policy. Returns other errors unchanged. */
+    /** Replaces the server's read-only error with an explanation, if the policy has caused it. */
     SQLException explained(SQLException failed) {
-        return areRefused() && SqlStates.READ_ONLY_TRANSACTION.equals(failed.getSQLState())
+        return areRefused()
                 ? new SQLException(
                         "A write outside of any global transaction is refused because"
                                 + " concordat.participant.writes-outside=refuse. Call it from a @GlobalTransactional"
@@ -87,7 +85,7 @@ public final class OutsideWrites {
      * Called before the commit of a local transaction that is not known to have written. Queries the server, with
      * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
      */
-    void committing(Connection connection) throws SQLException {
+    void committing(Connection connection, DriverView driver) throws SQLException {
         if (!ready || mode != Mode.WARN) {
             return;
         }
@@ -97,15 +95,8 @@ public final class OutsideWrites {
         }
         long times = asked.get(site).orElse(0L) + 1;
         asked.put(site, times);
-        if (Long.bitCount(times) == 1 && hasWritten(connection)) {
+        if (Long.bitCount(times) == 1 && driver.hasWritten(connection)) {
             warn(site);
-        }
-    }
-
-    private static boolean hasWritten(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select pg_current_xact_id_if_assigned()")) {
-            return row.next() && Optional.ofNullable(row.getString(1)).isPresent();
         }
     }
 

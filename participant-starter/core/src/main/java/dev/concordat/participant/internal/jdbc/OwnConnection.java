@@ -15,6 +15,9 @@ interface OwnConnection {
     /** Returns the session state that the application has set. */
     SessionState session();
 
+    /** Whether the application has declared the local transaction read-only. */
+    boolean isDeclaredReadOnly() throws SQLException;
+
     /** Gives up the connection to a held transaction. */
     void giveAway() throws SQLException;
 

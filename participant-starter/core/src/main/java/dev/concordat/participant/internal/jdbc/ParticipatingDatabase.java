@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -29,7 +31,7 @@ public final class ParticipatingDatabase {
 
     private final String source;
     private final DataSource phaseTwo;
-    private final PostgresBranchResource resource;
+    private final JdbcResource resource;
     private final Admission admission;
     private final AtomicReference<@Nullable ConnectionMetadata> introduction;
     private final AtomicBoolean wasPrimary;
@@ -47,7 +49,7 @@ public final class ParticipatingDatabase {
             AtomicReference<@Nullable ConnectionMetadata> introduction,
             AtomicBoolean wasPrimary,
             Runnable reconnect,
-            PostgresBranchResource resource,
+            JdbcResource resource,
             Admission admission) {
         this.wasPrimary = wasPrimary;
         this.reconnect = reconnect;
@@ -63,7 +65,7 @@ public final class ParticipatingDatabase {
     public interface Parts {
 
         /** Creates the resource that finishes this database's branches. */
-        PostgresBranchResource resource(DataSource phaseTwo);
+        JdbcResource resource(DataSource phaseTwo);
     }
 
     /** Creates a database whose phase-two connections are not pooled. */
@@ -92,13 +94,13 @@ public final class ParticipatingDatabase {
             Admission admission) {
         AtomicBoolean wasPrimary = new AtomicBoolean();
         AtomicReference<@Nullable ConnectionMetadata> introduction = new AtomicReference<>();
-        AtomicReference<@Nullable PostgresBranchResource> resource = new AtomicReference<>();
+        AtomicReference<@Nullable JdbcResource> resource = new AtomicReference<>();
         DataSource phaseTwo = new DelegatingDataSource(connections) {
             @Override
             public Connection getConnection() throws SQLException {
                 Connection connection = super.getConnection();
                 try {
-                    PostgresBranchResource made = resource.get();
+                    JdbcResource made = resource.get();
                     ConnectionMetadata now = introductions.current(connection);
                     if (!now.standby()) {
                         wasPrimary.set(true);
@@ -107,12 +109,12 @@ public final class ParticipatingDatabase {
                     }
                     boolean isSomebodyElse = learn(source, introduction, now);
                     if (made != null) {
-                        made.isAt(now.database());
+                        made.branches().server().reached(now.database());
                         if (now.standby()) {
-                            made.isAtStandby();
+                            made.branches().server().reachedStandby();
                         }
                         if (isSomebodyElse) {
-                            made.owners().forget();
+                            made.branches().forgetDatabase();
                         }
                     }
                     return connection;
@@ -122,7 +124,7 @@ public final class ParticipatingDatabase {
                 }
             }
         };
-        PostgresBranchResource made = parts.resource(phaseTwo);
+        JdbcResource made = parts.resource(phaseTwo);
         resource.set(made);
         return new ParticipatingDatabase(source, phaseTwo, introduction, wasPrimary, reconnect, made, admission);
     }
@@ -215,7 +217,7 @@ public final class ParticipatingDatabase {
     }
 
     /** Returns the resource that finishes this database's branches. */
-    public PostgresBranchResource resource() {
+    public JdbcResource resource() {
         return resource;
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**

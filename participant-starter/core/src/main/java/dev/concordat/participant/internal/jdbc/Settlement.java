@@ -5,16 +5,20 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore.Performed;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessException;
 
@@ -24,30 +28,20 @@ import org.springframework.dao.DataAccessException;
  */
 final class Settlement {
 
-    private final PreparedTransactions prepared;
+    private final PreparedBranches branches;
+    private final Gid.Owner owner;
     private final FenceJournal journal;
     private final ReachedServer server;
-    private final ReplicationBarrier barrier;
     private final DeferredCallbacks callbacks;
     private final HeldTransactions held;
-    private final BiConsumer<String, Boolean> freed;
 
-    /** {@code freed} receives the gid of each finished transaction and whether it was committed. */
-    Settlement(
-            PreparedTransactions prepared,
-            FenceJournal journal,
-            ReachedServer server,
-            ReplicationBarrier barrier,
-            DeferredCallbacks callbacks,
-            HeldTransactions held,
-            BiConsumer<String, Boolean> freed) {
-        this.prepared = prepared;
-        this.journal = journal;
-        this.server = server;
-        this.barrier = barrier;
+    Settlement(PreparedBranches branches, DeferredCallbacks callbacks, HeldTransactions held) {
+        this.branches = branches;
+        this.owner = branches.owner();
+        this.journal = branches.journal();
+        this.server = branches.server();
         this.callbacks = callbacks;
         this.held = held;
-        this.freed = freed;
     }
 
     /** Executes one order for one branch. */
@@ -65,16 +59,16 @@ final class Settlement {
 
     private BranchAnswer follow(Order order, BranchKey key, PhaseTwoPlan plan, long mark) {
         PhaseTwoPlan.Step step = plan.start();
-        PreparedTransactions.@Nullable Found seen = null;
+        BranchStore.@Nullable Found seen = null;
         boolean replicated = false;
         while (true) {
             if (step instanceof PhaseTwoPlan.Step.FindPrepared) {
-                seen = prepared.find(key).orElse(null);
+                seen = branches.store().find(owner, key).orElse(null);
                 step = seen != null && seen.isForeign()
                         ? plan.foundForeign(seen.owner(), seen.self())
                         : plan.found(seen == null ? null : seen.gid());
             } else if (step instanceof PhaseTwoPlan.Step.FindFence) {
-                step = plan.fenced(journal.find(key).orElse(null));
+                step = fenced(order, key, plan);
             } else if (step instanceof PhaseTwoPlan.Step.Perform act) {
                 Performed performed = perform(act.move(), key, act.gid(), seen == null ? null : seen.role());
                 replicated = performed.replicated();
@@ -102,10 +96,18 @@ final class Settlement {
         if (replicated && (promises || answer.result() == Vote.REFUSED)) {
             return null;
         }
-        if (promises && server.isOnePrimarySince(mark) && !barrier.await()) {
+        if (promises && server.isOnePrimarySince(mark) && !branches.store().awaitReplication(owner)) {
             return "the synchronous standby has not confirmed this branch yet";
         }
         return server.isOnePrimarySince(mark) ? null : ReachedServer.NOT_ONE_PRIMARY;
+    }
+
+    /** A commit without any evidence is a hazard, unless the dialect finds that the branch may still commit. */
+    private PhaseTwoPlan.Step fenced(Order order, BranchKey key, PhaseTwoPlan plan) {
+        FenceKind kind = journal.find(key).orElse(null);
+        Optional<String> pending =
+                kind == null && order == Order.COMMIT ? branches.store().stillPending(owner, key) : Optional.empty();
+        return pending.isPresent() ? new PhaseTwoPlan.Step.Busy(pending.get()) : plan.fenced(kind);
     }
 
     private BranchAnswer ended(BranchKey key, BranchAction.Answer answer) {
@@ -139,34 +141,21 @@ final class Settlement {
         return over.keySet();
     }
 
-    /** {@code replicated} means that the action was our own write and waited for any synchronous standbys. */
-    private record Performed(PhaseTwoPlan.Effect effect, boolean replicated) {}
-
     private Performed perform(BranchAction move, BranchKey key, String gid, @Nullable String role) {
-        try {
-            if (move instanceof BranchAction.LeaveTombstone) {
-                boolean left = journal.leaveTombstone(key);
-                return new Performed(left ? PhaseTwoPlan.Effect.DONE : PhaseTwoPlan.Effect.OVERTAKEN, left);
-            }
-            boolean replicated = false;
-            if (move instanceof BranchAction.CommitPrepared) {
-                replicated = prepared.commit(gid, role);
-            } else if (move instanceof BranchAction.RollBackPrepared) {
-                prepared.rollBack(gid, role);
-            } else {
-                throw new IllegalArgumentException("not to be performed: " + move);
-            }
-            freed.accept(gid, move instanceof BranchAction.CommitPrepared);
-            return new Performed(PhaseTwoPlan.Effect.DONE, replicated);
-        } catch (DataAccessException e) {
-            return switch (SqlStates.of(e)) {
-                // The transaction is gone or belongs to another role; the next query shows which.
-                case SqlStates.UNDEFINED_OBJECT, SqlStates.INSUFFICIENT_PRIVILEGE ->
-                    new Performed(PhaseTwoPlan.Effect.OVERTAKEN, false);
-                case SqlStates.NOT_IN_PREREQUISITE_STATE -> new Performed(PhaseTwoPlan.Effect.BUSY, false);
-                default -> throw e;
-            };
+        if (move instanceof BranchAction.LeaveTombstone) {
+            boolean left = journal.leaveTombstone(key);
+            return new Performed(left ? PhaseTwoPlan.Effect.DONE : PhaseTwoPlan.Effect.OVERTAKEN, left);
         }
+        boolean commits = move instanceof BranchAction.CommitPrepared;
+        if (!commits && !(move instanceof BranchAction.RollBackPrepared)) {
+            throw new IllegalArgumentException("not to be performed: " + move);
+        }
+        BranchStore store = branches.store();
+        Performed performed = commits ? store.commit(owner, gid, role) : store.rollBack(owner, gid, role);
+        if (performed.effect() == PhaseTwoPlan.Effect.DONE) {
+            branches.slotIsFree(gid, commits);
+        }
+        return performed;
     }
 
     private static BranchAnswer busy(Order order, String why) {

@@ -3,6 +3,9 @@ package dev.concordat.participant.internal.jdbc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.SlotClaims;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.protocol.TransactionId;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -22,7 +25,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SlotGate {
 
-    private static final String OUT_OF_MEMORY = "53200";
     private static final String REMEDY =
             "raise max_prepared_transactions, which all databases of the server share, or find"
                     + " out why branches stay in doubt";
@@ -217,17 +219,14 @@ public final class SlotGate {
          *
          * @throws BranchRefusedException if the server has no free slot; nothing is prepared then
          */
-        void prepare(BranchKey key, String gid, Preparation preparation) throws SQLException {
+        void prepare(BranchKey key, String gid, OpenBranch.Preparation preparation) throws SQLException {
             server.tell(claims -> {
                 asked = gid;
                 claims.prepares(gid);
             });
             try {
                 preparation.run();
-            } catch (SQLException e) {
-                if (!OUT_OF_MEMORY.equals(SqlStates.of(e))) {
-                    throw e;
-                }
+            } catch (NoSlotException e) {
                 server.tell(claims -> claims.foundNone(gid));
                 throw BranchRefusedException.overloaded(
                         key.transaction(),
@@ -260,11 +259,5 @@ public final class SlotGate {
                 claims.endsUnprepared();
             });
         }
-    }
-
-    /** Sends the PREPARE statement. */
-    @FunctionalInterface
-    interface Preparation {
-        void run() throws SQLException;
     }
 }

@@ -17,6 +17,15 @@ abstract class WatchedConnection extends DelegatingConnection {
     /** Returns the connection on which to create the next statement. */
     abstract Connection forStatements() throws SQLException;
 
+    /** Called before an operation that may open the local transaction without executing a statement of the application. */
+    abstract void beforeImplicitBegin() throws SQLException;
+
+    /** A driver may query the catalog for the parameters of a procedure. */
+    private Connection forCalls() throws SQLException {
+        beforeImplicitBegin();
+        return forStatements();
+    }
+
     /** Wraps a statement; {@code sql} is the text of a prepared statement, and otherwise null. */
     abstract <S extends Statement> S watched(Class<S> type, S statement, @Nullable String sql);
 
@@ -65,17 +74,17 @@ abstract class WatchedConnection extends DelegatingConnection {
 
     @Override
     public CallableStatement prepareCall(String sql) throws SQLException {
-        return watched(forStatements().prepareCall(sql), sql);
+        return watched(forCalls().prepareCall(sql), sql);
     }
 
     @Override
     public CallableStatement prepareCall(String sql, int type, int concurrency) throws SQLException {
-        return watched(forStatements().prepareCall(sql, type, concurrency), sql);
+        return watched(forCalls().prepareCall(sql, type, concurrency), sql);
     }
 
     @Override
     public CallableStatement prepareCall(String sql, int type, int concurrency, int holdability) throws SQLException {
-        return watched(forStatements().prepareCall(sql, type, concurrency, holdability), sql);
+        return watched(forCalls().prepareCall(sql, type, concurrency, holdability), sql);
     }
 
     @Override

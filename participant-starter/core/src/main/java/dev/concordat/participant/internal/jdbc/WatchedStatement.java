@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;

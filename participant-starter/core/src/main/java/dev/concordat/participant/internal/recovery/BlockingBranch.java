@@ -11,4 +11,4 @@ import java.util.List;
  * @param since when it was prepared, by the database's clock
  * @param tables the tables that it has locked in any mode; a schema change of such a table waits for the branch
  */
-record BlockingBranch(BranchKey branch, Instant since, List<String> tables) {}
+public record BlockingBranch(BranchKey branch, Instant since, List<String> tables) {}

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
@@ -50,12 +49,11 @@ public final class RecoveryAtStart implements AutoCloseable {
     public record Bounds(Duration longest, Duration interval, Duration patience, Duration age) {}
 
     /**
-     * Creates the recovery for the branches of {@code owner} in the database of {@code resource} and {@code
-     * dataSource}.
+     * Creates the recovery for the branches of {@code owner} in the database of {@code resource}.
      */
     public static RecoveryAtStart to(
             BranchResource resource,
-            DataSource dataSource,
+            Supplier<List<BlockingBranch>> blocking,
             Gid.Owner owner,
             CoordinatorClient coordinators,
             Duration grace,
@@ -63,8 +61,8 @@ public final class RecoveryAtStart implements AutoCloseable {
         PhaseTwo phaseTwo = new PhaseTwo(resource, THREADS, bounds.patience());
         Duration soonest = grace.compareTo(bounds.age()) < 0 ? grace : bounds.age();
         InDoubtResolver resolver = new InDoubtResolver(owner.participant(), resource, coordinators, phaseTwo, soonest);
-        BlockingBranches blocking = new BlockingBranches(dataSource, owner);
-        return new RecoveryAtStart(resource, resolver::run, blocking::look, phaseTwo, bounds);
+
+        return new RecoveryAtStart(resource, resolver::run, blocking, phaseTwo, bounds);
     }
 
     RecoveryAtStart(

@@ -14,7 +14,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.Databases;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.SlotGate;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -50,7 +50,7 @@ class ArrivingLoginsTest {
             databases,
             (phaseTwo, connections) -> {
                 sizes.add(connections);
-                return new PostgresBranchResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), mock(), slots);
+                return new JdbcResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), mock(), slots);
             },
             (database, giveUp) -> {},
             database -> {},
@@ -78,7 +78,7 @@ class ArrivingLoginsTest {
         pool.close();
     }
 
-    private static HikariDataSource phaseTwo(DataSourceRegistry.Member member) {
+    private static HikariDataSource phaseTwo(Member member) {
         return (HikariDataSource) member.connections().dataSource();
     }
 
@@ -132,7 +132,7 @@ class ArrivingLoginsTest {
     @Test
     void rejectedFormerLoginIsRemovedWithItsConnections() {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
-        DataSourceRegistry.Member former = arrivals.members().get(0);
+        Member former = arrivals.members().get(0);
         pool.setCredentials(Credentials.of("next", "secret"));
         former.connections().loginHasChanged(true);
         server.fails("pg_database d", "28P01");

@@ -13,15 +13,15 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
-import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
 import dev.concordat.participant.internal.jdbc.SlotGate;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -47,7 +47,7 @@ class BranchAdmissionTest {
             System::nanoTime);
 
     private Member member() {
-        PostgresBranchResource resource = mock();
+        JdbcResource resource = mock();
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
@@ -100,8 +100,8 @@ class BranchAdmissionTest {
         assertThat(admission.admits(orders)).isFalse();
     }
 
-    private static DatabaseChecker.Vitals vitals() {
-        return new DatabaseChecker.Vitals(10, List.of("a", "b"), true, true, 0);
+    private static Vitals vitals() {
+        return new Vitals(10, List.of("a", "b"), List.of(), 0);
     }
 
     @Test

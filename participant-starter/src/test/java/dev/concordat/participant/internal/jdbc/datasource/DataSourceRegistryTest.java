@@ -18,7 +18,7 @@ import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.SlotGate;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
@@ -45,8 +45,7 @@ class DataSourceRegistryTest {
     private final Databases databases = new Databases(new ConnectionMetadataCache());
     private final DataSourceRegistry arrivals = new DataSourceRegistry(
             databases,
-            (phaseTwo, connections) ->
-                    new PostgresBranchResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), held, slots),
+            (phaseTwo, connections) -> new JdbcResource(phaseTwo, OWNER, mock(), new DeferredCallbacks(), held, slots),
             (database, giveUp) -> events.add("start " + database.source()),
             database -> events.add("complete " + database.source()),
             new DataSourceRegistry.Settings(1, Duration.ofSeconds(1), slots, Duration.ZERO));
@@ -59,9 +58,7 @@ class DataSourceRegistryTest {
     }
 
     private List<String> members() {
-        return arrivals.members().stream()
-                .map(DataSourceRegistry.Member::source)
-                .toList();
+        return arrivals.members().stream().map(Member::source).toList();
     }
 
     @Test

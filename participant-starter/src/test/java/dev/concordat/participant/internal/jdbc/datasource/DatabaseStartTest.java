@@ -8,8 +8,9 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -31,7 +32,7 @@ class DatabaseStartTest {
             new Gid(OWNER, new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1")), Duration.ZERO);
 
     private final ScriptedDatabase server = new ScriptedDatabase("app").says(PRESENT, "f");
-    private final PostgresBranchResource resource = mock();
+    private final JdbcResource resource = mock();
     private final ParticipatingDatabase database = mock();
     private DatabaseStart start = start(true);
 
@@ -39,6 +40,8 @@ class DatabaseStartTest {
         when(database.phaseTwo()).thenReturn(server);
         when(database.resource()).thenReturn(resource);
         when(resource.inDoubt()).thenReturn(List.of());
+        when(resource.blocking())
+                .thenAnswer(call -> new PostgresDialect().branches(server).blocking(OWNER));
     }
 
     private static DatabaseStart start(boolean createsFence) {

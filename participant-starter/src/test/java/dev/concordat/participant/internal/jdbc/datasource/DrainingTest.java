@@ -5,8 +5,8 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,16 +22,16 @@ class DrainingTest {
     private final Draining draining = new Draining(arrivals, LONGEST, () -> {});
 
     DrainingTest() {
-        List<DataSourceRegistry.Member> both = List.of(holding(orders), holding(stock));
+        List<Member> both = List.of(holding(orders), holding(stock));
         when(arrivals.members()).thenReturn(both);
     }
 
-    private static DataSourceRegistry.Member holding(HeldTransactions held) {
-        PostgresBranchResource resource = mock();
+    private static Member holding(HeldTransactions held) {
+        JdbcResource resource = mock();
         when(resource.held()).thenReturn(held);
         ParticipatingDatabase database = mock();
         when(database.resource()).thenReturn(resource);
-        return new DataSourceRegistry.Member(mock(), database, mock());
+        return new Member(mock(), database, mock());
     }
 
     @Test

@@ -5,7 +5,6 @@ import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -7,9 +7,9 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.HeldTransactions;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.web.Holders.Holder;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
@@ -30,7 +30,7 @@ class HeldElsewhereTest {
     private static final TransactionId ID = TransactionId.of(1, new byte[TransactionId.RANDOM_BYTES]);
     private static final ParticipantName BANK = new ParticipantName("bank");
 
-    private final PostgresBranchResource resource = mock();
+    private final JdbcResource resource = mock();
     private final HeldTransactions held = mock();
     private final DataSourceRegistry arrivals = mock();
     private final CoordinatorClient coordinators = mock();
@@ -41,8 +41,7 @@ class HeldElsewhereTest {
         when(database.resource()).thenReturn(resource);
         when(resource.held()).thenReturn(held);
         when(resource.holderElsewhere(ID)).thenReturn(Optional.of("i-2"));
-        when(arrivals.members())
-                .thenReturn(List.of(new DataSourceRegistry.Member(mock(), database, mock(DatabaseChecker.class))));
+        when(arrivals.members()).thenReturn(List.of(new Member(mock(), database, mock(DatabaseChecker.class))));
     }
 
     private HeldElsewhere holders(PrepareMode prepare) {

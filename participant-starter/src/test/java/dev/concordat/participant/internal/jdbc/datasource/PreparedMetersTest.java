@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
@@ -16,7 +17,7 @@ class PreparedMetersTest {
 
     private final SimpleMeterRegistry registry = new SimpleMeterRegistry();
 
-    private static DatabaseChecker saw(DatabaseChecker.@Nullable Vitals vitals) {
+    private static DatabaseChecker saw(@Nullable Vitals vitals) {
         DatabaseChecker doctor = mock();
         when(doctor.last()).thenReturn(vitals);
         return doctor;
@@ -28,8 +29,8 @@ class PreparedMetersTest {
 
     @Test
     void showsTheDatabaseWithTheFewestFreeSlots() {
-        DatabaseChecker.Vitals wide = new DatabaseChecker.Vitals(3, List.of(), true, true, 50);
-        DatabaseChecker.Vitals tight = new DatabaseChecker.Vitals(4, List.of("a", "b"), true, true, 7);
+        Vitals wide = new Vitals(3, List.of(), List.of(), 50);
+        Vitals tight = new Vitals(4, List.of("a", "b"), List.of(), 7);
         new PreparedMeters(() -> List.of(saw(wide), saw(null), saw(tight))).bindTo(registry);
 
         assertThat(shown(ParticipantMetric.SLOTS_USED)).isEqualTo(2);

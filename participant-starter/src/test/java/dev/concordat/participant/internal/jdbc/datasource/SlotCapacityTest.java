@@ -5,9 +5,9 @@ import static org.mockito.Mockito.RETURNS_DEEP_STUBS;
 import static org.mockito.Mockito.mock;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
-import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -20,20 +20,20 @@ class SlotCapacityTest {
 
     private final SlotCapacity capacity = new SlotCapacity(2);
 
-    private static DataSourceRegistry.Member pool(String name, int size, int slots, long serverStart) {
+    private static Member pool(String name, int size, int slots, long serverStart) {
         ConnectionMetadata introduction = mock();
         when(introduction.database()).thenReturn(new DatabaseIdentity("server", name.hashCode(), serverStart));
-        DataSourceRegistry.Member member = mock(RETURNS_DEEP_STUBS);
+        Member member = mock(RETURNS_DEEP_STUBS);
         when(member.source()).thenReturn(name);
         when(member.connections().applicationSize()).thenReturn(size);
-        when(member.doctor().last()).thenReturn(new DatabaseChecker.Vitals(slots, List.of(), true, true, 0));
+        when(member.doctor().last()).thenReturn(new Vitals(slots, List.of(), List.of(), 0));
         when(member.database().introduction()).thenReturn(Optional.of(introduction));
         return member;
     }
 
     @Test
     void addsUpThePoolsOfOneServerAndWarnsOnce(CapturedOutput output) {
-        List<DataSourceRegistry.Member> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
+        List<Member> pools = List.of(pool("a", 10, 15, 1), pool("b", 10, 15, 1));
 
         capacity.check(pools);
         capacity.check(pools);

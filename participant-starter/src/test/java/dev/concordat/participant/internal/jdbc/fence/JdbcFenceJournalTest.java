@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -40,7 +41,8 @@ class JdbcFenceJournalTest {
 
     @Test
     void missingTableIsExplained() {
-        assertThatThrownBy(() -> new FenceLocation(new ScriptedDatabase("app")).get())
+        assertThatThrownBy(() ->
+                        new PostgresDialect().fence(new ScriptedDatabase("app")).table())
                 .hasMessageContaining("Run the script in db/participant");
     }
 

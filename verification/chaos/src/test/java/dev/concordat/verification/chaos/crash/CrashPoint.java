@@ -172,21 +172,21 @@ enum CrashPoint {
         static final String ROUND = COORDINATOR + "dispatch.PrepareRound\nMETHOD ask";
         static final String POST = COORDINATOR + "dispatch.poll.RoutingGateway\nMETHOD post";
         static final String POLL = COORDINATOR + "dispatch.poll.OpenPolls\nMETHOD poll";
-        static final String EXECUTE = PARTICIPANT + "delivery.OrderExecutor\nMETHOD execute";
+        static final String EXECUTE = PARTICIPANT + "internal.delivery.OrderExecutor\nMETHOD execute";
         static final String SNAPSHOT_FILE = COORDINATOR + "log.raft.SnapshotFiles\nMETHOD write";
         static final String PUBLISH = COORDINATOR + "log.raft.SnapshotFiles\nMETHOD publish";
         static final String PURGE =
                 "CLASS org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog\nMETHOD purgeImpl";
         static final String FOLLOWER_APPEND = COORDINATOR + "log.raft.DurableAppends\nMETHOD append";
         static final String FOLLOWER_ANSWER = COORDINATOR + "log.raft.DurableAppends\nMETHOD confirmed";
-        static final String OPEN = PARTICIPANT + "resource.postgresql.BranchTransaction\nMETHOD open";
-        static final String PREPARE = PARTICIPANT + "resource.postgresql.BranchEnding\nMETHOD prepare";
-        static final String ORDER = PARTICIPANT + "resource.postgresql.PostgresBranchResource\nMETHOD carryOut";
-        static final String COMMIT = PARTICIPANT + "resource.postgresql.PreparedTransactions\nMETHOD commit";
-        static final String ROLL_BACK = PARTICIPANT + "resource.postgresql.PreparedTransactions\nMETHOD rollBack";
-        static final String TOMBSTONE = PARTICIPANT + "journal.jdbc.JdbcFenceJournal\nMETHOD leaveTombstone";
-        static final String INITIATE = PARTICIPANT + "initiator.Initiator\nMETHOD begin";
-        static final String ASK_FOR_COMMIT = PARTICIPANT + "client.CoordinatorClient\nMETHOD commit";
+        static final String OPEN = PARTICIPANT + "internal.jdbc.BranchTransaction\nMETHOD open";
+        static final String PREPARE = PARTICIPANT + "internal.jdbc.postgresql.PostgresBranch\nMETHOD prepare";
+        static final String ORDER = PARTICIPANT + "internal.jdbc.JdbcResource\nMETHOD carryOut";
+        static final String COMMIT = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD commit";
+        static final String ROLL_BACK = PARTICIPANT + "internal.jdbc.postgresql.PreparedTransactions\nMETHOD rollBack";
+        static final String TOMBSTONE = PARTICIPANT + "internal.jdbc.fence.JdbcFenceJournal\nMETHOD leaveTombstone";
+        static final String INITIATE = PARTICIPANT + "internal.initiator.Initiator\nMETHOD begin";
+        static final String ASK_FOR_COMMIT = PARTICIPANT + "internal.client.CoordinatorClient\nMETHOD commit";
         static final String BOOK = "CLASS dev.concordat.sample.transfer.Teller\nMETHOD book";
 
         private Places() {}

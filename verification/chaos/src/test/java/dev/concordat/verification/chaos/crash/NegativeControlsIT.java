@@ -73,7 +73,7 @@ class NegativeControlsIT {
                         "a branch is prepared without a guard",
                         Setup.USUAL.brokenBy("""
                         RULE nothing goes before PREPARE
-                        CLASS dev.concordat.participant.internal.jdbc.GuardedPrepare
+                        CLASS dev.concordat.participant.internal.jdbc.postgresql.GuardedPrepare
                         METHOD sql
                         AT ENTRY
                         IF true

@@ -1,12 +1,11 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
-import dev.concordat.participant.internal.jdbc.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.SlotGate;
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,15 +67,15 @@ public final class BranchAdmission {
     }
 
     /** Checks the database and returns its state. The slot gate is updated with the result too. */
-    public DatabaseChecker.Vitals examined(Member member) {
+    public Vitals examined(Member member) {
         ConnectionMetadata known = member.database().introduction().orElse(null);
         return known == null ? look(member) : slots.look(known.database(), () -> look(member), BranchAdmission::seen);
     }
 
-    private static DatabaseChecker.Vitals look(Member member) {
+    private static Vitals look(Member member) {
         List<String> prepared = null;
         try {
-            DatabaseChecker.Vitals vitals = member.doctor().examine();
+            Vitals vitals = member.doctor().examine();
             prepared = vitals.prepared();
             return vitals;
         } finally {
@@ -107,7 +106,7 @@ public final class BranchAdmission {
         }
     }
 
-    private static SlotGate.Seen seen(DatabaseChecker.Vitals vitals) {
+    private static SlotGate.Seen seen(Vitals vitals) {
         return new SlotGate.Seen(vitals.slots(), vitals.prepared());
     }
 }

@@ -1,14 +1,11 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
-import dev.concordat.participant.internal.jdbc.PostgresBranchResource;
-import dev.concordat.participant.internal.jdbc.SharedSessions;
 import dev.concordat.participant.internal.jdbc.SlotGate;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
-import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -18,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -36,15 +32,13 @@ public final class DataSourceRegistry implements DisposableBean {
 
     private final Databases databases;
     private final Parts parts;
-    private final BiConsumer<ParticipatingDatabase, Runnable> start;
-    private final Consumer<ParticipatingDatabase> complete;
     private final Settings settings;
     private final Map<String, DataSourceRole> roles = new LinkedHashMap<>();
     private final CoordinatorContact contact;
     private final BranchAdmission admission;
     private final PromotionWatch promotions;
-    private final List<Member> members = new CopyOnWriteArrayList<>();
-    private final Set<Member> waiting = new LinkedHashSet<>();
+    private final Members members;
+    private final MemberStartup startup;
     private final Set<Member> examinedEarly = new LinkedHashSet<>();
     private volatile boolean examined;
 
@@ -66,15 +60,7 @@ public final class DataSourceRegistry implements DisposableBean {
          * Creates a resource that uses the phase-two connections. {@code connections} is the size of the application's
          * pool, as far as it is known.
          */
-        PostgresBranchResource resource(DataSource phaseTwo, int connections);
-    }
-
-    /** One database, reached through one DataSource. */
-    public record Member(PhaseTwoDatabase connections, ParticipatingDatabase database, DatabaseChecker doctor) {
-
-        public String source() {
-            return database.source();
-        }
+        JdbcResource resource(DataSource phaseTwo, int connections);
     }
 
     /**
@@ -90,8 +76,8 @@ public final class DataSourceRegistry implements DisposableBean {
             Settings settings) {
         this.databases = databases;
         this.parts = parts;
-        this.start = start;
-        this.complete = complete;
+        this.members = new Members(databases);
+        this.startup = new MemberStartup(members, start, complete);
         this.settings = settings;
         this.contact = new CoordinatorContact(settings.maxSilence());
         this.admission = new BranchAdmission(contact, settings.slots(), this::members);
@@ -112,18 +98,11 @@ public final class DataSourceRegistry implements DisposableBean {
             return;
         }
         DataSourceChain.leaves(name, dataSource).forEach((source, leaf) -> {
-            if (!isKnown(leaf)) {
+            if (!members.isKnown(leaf)) {
                 join(source, leaf);
             }
         });
         databases.isMade(name);
-    }
-
-    @SuppressWarnings("ReferenceEquality") // DataSources are compared by identity, regardless of their equals method.
-    private boolean isKnown(DataSource leaf) {
-        DataSource bottom = DataSourceChain.bottom(leaf);
-        return members.stream()
-                .anyMatch(member -> DataSourceChain.bottom(member.connections().plain()) == bottom);
     }
 
     /** Records a DataSource that will be created at an unknown later time. */
@@ -135,28 +114,29 @@ public final class DataSourceRegistry implements DisposableBean {
     private boolean join(String source, DataSource leaf) {
         try {
             PhaseTwoDatabase connections = new PhaseTwoDatabase(source, leaf, settings.poolSize(), settings.patience());
-            DatabaseChecker doctor = new DatabaseChecker(connections.dataSource());
+            ParticipatingDatabase database = ParticipatingDatabase.behind(
+                    source,
+                    connections.dataSource(),
+                    connections::reconnect,
+                    databases.introductions(),
+                    phaseTwo -> parts.resource(phaseTwo, connections.applicationSize()),
+                    transaction -> {
+                        if (!examined) {
+                            examineEarly(source);
+                        }
+                        return contact.refusal(transaction);
+                    });
             Member member = new Member(
                     connections,
-                    ParticipatingDatabase.behind(
-                            source,
-                            connections.dataSource(),
-                            connections::reconnect,
-                            databases.introductions(),
-                            phaseTwo -> parts.resource(phaseTwo, connections.applicationSize()),
-                            transaction -> {
-                                if (!examined) {
-                                    examineEarly(source);
-                                }
-                                return contact.refusal(transaction);
-                            }),
-                    doctor);
+                    database,
+                    new DatabaseChecker(
+                            connections.dataSource(), database.resource().owner()));
             members.add(member);
-            databases.add(member.database());
-            meet(member);
+
+            startup.meet(member);
             if (examined) {
                 warnIfStandby(member);
-                examine(member);
+                startup.examine(member);
             }
             return members.contains(member);
         } catch (SQLException e) {
@@ -170,21 +150,21 @@ public final class DataSourceRegistry implements DisposableBean {
      */
     synchronized void examine() {
         examined = true;
-        for (Member member : List.copyOf(members)) {
-            if (waiting.contains(member)) {
-                meet(member);
+        for (Member member : members.all()) {
+            if (members.waiting().contains(member)) {
+                startup.meet(member);
             }
-            examine(member);
+            startup.examine(member);
         }
-        members.forEach(this::warnIfStandby);
+        members.all().forEach(this::warnIfStandby);
         LOG.info("DataSources in global transactions, dataSources={}, databases={}", description(), databases.all());
     }
 
     /** A branch that begins while beans are still created, as in a {@code @PostConstruct} method, needs the fence table now. */
     private synchronized void examineEarly(String source) {
-        for (Member member : members) {
+        for (Member member : members.all()) {
             if (member.source().equals(source) && !examinedEarly.contains(member)) {
-                examine(member);
+                startup.examine(member);
                 examinedEarly.add(member);
             }
         }
@@ -194,107 +174,6 @@ public final class DataSourceRegistry implements DisposableBean {
         if (member.database().isStandby()) {
             promotions.warnAbout(member.database());
         }
-    }
-
-    /**
-     * Initializes a database once, when it is first reached as a primary. Until then the member stays in {@link
-     * #waiting}.
-     */
-    private void meet(Member member) {
-        try {
-            member.doctor().requireSupportedAtStart();
-            ConnectionMetadata introduction = member.database().introduce();
-            if (introduction.pooled()) {
-                requireSessions(member);
-            }
-            if (introduction.standby()) {
-                waiting.add(member);
-                return;
-            }
-            if (settle(member, introduction)) {
-                start.accept(member.database(), member.connections()::closeApplication);
-            }
-            waiting.remove(member);
-        } catch (SQLException e) {
-            if (waiting.add(member)) {
-                LOG.warn(
-                        "A database is unreachable, so its prepared branches"
-                                + " cannot be finished yet, dataSource={}, problem={}",
-                        member.source(),
-                        e.toString());
-            }
-        } catch (UnfitDatabaseException e) {
-            throw e.of(member.source());
-        }
-    }
-
-    /**
-     * Rejects a pooler that shares server sessions. The write guards are session settings, so behind such a pooler
-     * writes would bypass them and other clients would be subject to them.
-     */
-    private static void requireSessions(Member member) {
-        try {
-            if (SharedSessions.areGivenBy(member.connections().dataSource())) {
-                throw new UnfitDatabaseException(List.of(new Diagnosis(
-                        "a pooler (such as PgBouncer in transaction mode) assigns a different server session to each"
-                                + " transaction, but the protection against auto-commit writes is a session setting",
-                        "Use session pooling for this service (pool_mode=session in PgBouncer, for"
-                                + " the database or the user), or connect to PostgreSQL directly.")));
-            }
-        } catch (SQLException e) {
-            LOG.warn(
-                    "The database is behind a pooler, which must be in session mode."
-                            + " Could not verify its mode, dataSource={}, problem={}",
-                    member.source(),
-                    e.toString());
-        }
-    }
-
-    private void examine(Member member) {
-        if (waiting.contains(member) || !members.contains(member)) {
-            return;
-        }
-        try {
-            complete.accept(member.database());
-            member.doctor().examineAtStart();
-            ReplicationCheck.run(member.source(), member.connections().dataSource());
-        } catch (UnfitDatabaseException e) {
-            throw e.of(member.source());
-        }
-    }
-
-    /**
-     * Keeps one resource per database and role: a second DataSource for the same pair needs no phase-two connections of
-     * its own. Returns false if this member was removed as a duplicate.
-     */
-    private boolean settle(Member member, ConnectionMetadata introduction) {
-        for (Member other : List.copyOf(members)) {
-            if (other.database().equals(member.database()) || !isCopyWithSameRole(other, introduction)) {
-                continue;
-            }
-            // The other member's metadata may predate a restart or a failover.
-            boolean running = other.database().refresh() && !other.database().isStandby();
-            boolean same = running
-                    && other.database()
-                            .introduction()
-                            .filter(its -> its.database().equals(introduction.database()))
-                            .isPresent();
-            if (other.connections().isOrphan() && (same || !running)) {
-                leave(other);
-            } else if (same) {
-                leave(member);
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static boolean isCopyWithSameRole(Member other, ConnectionMetadata introduction) {
-        return other.database()
-                .introduction()
-                .filter(its -> its.database().sharesOriginWith(introduction.database()))
-                .filter(its -> its.role().equals(introduction.role()))
-                .isPresent();
     }
 
     /**
@@ -322,16 +201,9 @@ public final class DataSourceRegistry implements DisposableBean {
         }
     }
 
-    private void leave(Member superfluous) {
-        members.remove(superfluous);
-        waiting.remove(superfluous);
-        databases.remove(superfluous.database());
-        superfluous.connections().close();
-    }
-
     /** Returns the members whose database participates; see {@link Databases#all} for standbys. */
     public List<Member> members() {
-        return members.stream()
+        return members.all().stream()
                 .filter(member -> databases.participates(member.database()))
                 .toList();
     }
@@ -354,11 +226,13 @@ public final class DataSourceRegistry implements DisposableBean {
     public void watch() {
         RuntimeException problem = null;
         retireClosedStandbys();
-        promotions.poll(members.stream()
+        promotions.poll(members.all().stream()
                 .map(Member::database)
                 .filter(ParticipatingDatabase::isStandby)
                 .toList());
-        examineThoseThatWaited();
+        synchronized (this) {
+            startup.examineThoseThatWaited();
+        }
         retireFormerLogins();
         for (Member member : members()) {
             try {
@@ -379,30 +253,14 @@ public final class DataSourceRegistry implements DisposableBean {
     }
 
     private synchronized void retireClosedStandbys() {
-        List.copyOf(waiting).stream()
+        List.copyOf(members.waiting()).stream()
                 .filter(member ->
                         member.database().isStandby() && member.connections().isOrphan())
-                .forEach(this::leave);
+                .forEach(members::leave);
     }
 
     private synchronized void retireFormerLogins() {
-        FormerLogins.retired(members()).forEach(this::leave);
-    }
-
-    private synchronized void examineThoseThatWaited() {
-        for (Member member : List.copyOf(waiting)) {
-            if (member.database().isStandby() || !members.contains(member)) {
-                continue;
-            }
-            try {
-                meet(member);
-                examine(member);
-            } catch (UnfitDatabaseException e) {
-                LOG.error(
-                        "A database is reachable again but cannot participate in global transactions, problem={}",
-                        e.getMessage());
-            }
-        }
+        FormerLogins.retired(members()).forEach(members::leave);
     }
 
     private String description() {
@@ -413,7 +271,7 @@ public final class DataSourceRegistry implements DisposableBean {
 
     @Override
     public synchronized void destroy() {
-        members.forEach(member -> {
+        members.all().forEach(member -> {
             member.database().resource().held().close();
             member.connections().close();
         });

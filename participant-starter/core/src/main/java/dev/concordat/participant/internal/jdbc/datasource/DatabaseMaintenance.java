@@ -65,7 +65,7 @@ public final class DatabaseMaintenance implements SmartLifecycle {
     private void purge(
             Map<ParticipatingDatabase, Scheduled> schedule, Function<ParticipatingDatabase, FencePurge> create) {
         List<ParticipatingDatabase> databases = arrivals.members().stream()
-                .map(DataSourceRegistry.Member::database)
+                .map(Member::database)
                 .filter(database -> database.introduction()
                         .filter(known -> !known.standby())
                         .isPresent())

@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
-import dev.concordat.participant.internal.jdbc.fence.MissingFenceException;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.RecoveryAtStart;
@@ -14,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
@@ -66,11 +65,11 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
      *     blocked
      */
     public void begin(ParticipatingDatabase database, Gid.Owner owner, Runnable giveUp) {
-        DataSource dataSource = database.phaseTwo();
+
         Settings recovery = settings.get();
         RecoveryAtStart one = RecoveryAtStart.to(
                 database.resource(),
-                dataSource,
+                database.resource()::blocking,
                 owner,
                 coordinators.get(),
                 recovery.grace(),
@@ -150,7 +149,7 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
                     String.valueOf(e.getMessage()),
                     "Have a privileged user run this once in the database of this DataSource:\n\n" + e.remedySql()
                             + "\nor grant that role CREATE on the schema. To create the table in your own migrations,"
-                            + " use classpath:db/participant-flyway (Flyway) or"
+                            + " use " + e.flywayLocation() + " (Flyway) or"
                             + " db/participant-liquibase/concordat-fence.xml (Liquibase), and set"
                             + " concordat.participant.initialize-schema=never.")));
         }

@@ -36,7 +36,7 @@ public final class Draining implements SmartLifecycle {
         return running;
     }
 
-    private static HeldTransactions held(DataSourceRegistry.Member member) {
+    private static HeldTransactions held(Member member) {
         return member.database().resource().held();
     }
 }

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry.Member;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;

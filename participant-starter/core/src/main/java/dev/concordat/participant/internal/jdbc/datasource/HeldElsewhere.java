@@ -45,7 +45,7 @@ public final class HeldElsewhere implements Holders {
         this.coordinators = coordinators;
     }
 
-    private List<DataSourceRegistry.Member> members() {
+    private List<Member> members() {
         DataSourceRegistry present = arrivals.get();
         return present == null ? List.of() : present.members();
     }
@@ -63,7 +63,7 @@ public final class HeldElsewhere implements Holders {
 
     @Override
     public Optional<Holder> elsewhere(TransactionId transaction) {
-        for (DataSourceRegistry.Member member : members()) {
+        for (Member member : members()) {
             Optional<String> marked = member.database().resource().holderElsewhere(transaction);
             if (marked.isPresent()) {
                 return Optional.of(holder(marked.get()));

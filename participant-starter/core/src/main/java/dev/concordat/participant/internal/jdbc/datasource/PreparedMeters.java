@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import dev.concordat.participant.internal.recovery.ParticipantMetric;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -26,24 +27,23 @@ public final class PreparedMeters implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         gauge(registry, ParticipantMetric.SLOTS_USED, PreparedMeters::used);
-        gauge(registry, ParticipantMetric.SLOTS_MAX, DatabaseChecker.Vitals::slots);
-        gauge(registry, ParticipantMetric.OLDEST_PREPARED, DatabaseChecker.Vitals::oldestSeconds);
+        gauge(registry, ParticipantMetric.SLOTS_MAX, Vitals::slots);
+        gauge(registry, ParticipantMetric.OLDEST_PREPARED, Vitals::oldestSeconds);
     }
 
-    private void gauge(
-            MeterRegistry registry, ParticipantMetric metric, ToDoubleFunction<DatabaseChecker.Vitals> value) {
+    private void gauge(MeterRegistry registry, ParticipantMetric metric, ToDoubleFunction<Vitals> value) {
         Gauge.builder(metric.getName(), () -> ofTheTightest(value))
                 .description(metric.description())
                 .baseUnit(metric.getBaseUnit())
                 .register(registry);
     }
 
-    private static int used(DatabaseChecker.Vitals vitals) {
+    private static int used(Vitals vitals) {
         return vitals.prepared().size();
     }
 
     /** Returns the value for the database with the fewest free slots, or NaN until a database has been checked. */
-    private double ofTheTightest(ToDoubleFunction<DatabaseChecker.Vitals> value) {
+    private double ofTheTightest(ToDoubleFunction<Vitals> value) {
         return doctors.get().stream()
                 .map(DatabaseChecker::last)
                 .filter(Objects::nonNull)

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.jdbc.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.protocol.DatabaseRef;
@@ -44,9 +44,9 @@ public record RegisteredDatabases(DataSourceRegistry registry) implements LocalD
     /** Returns null if a database has not been reached or has no stable id: an incomplete list could be mistaken for a conflict. */
     @Override
     public @Nullable List<DatabaseRef> references() {
-        List<DataSourceRegistry.Member> members = registry.members();
+        List<Member> members = registry.members();
         Set<DatabaseRef> all = new LinkedHashSet<>();
-        for (DataSourceRegistry.Member member : members) {
+        for (Member member : members) {
             ConnectionMetadata known = member.database().introduction().orElse(null);
             if (known == null || !known.database().hasStableTag()) {
                 return null;

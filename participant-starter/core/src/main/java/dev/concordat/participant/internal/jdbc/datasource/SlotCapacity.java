@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
-import dev.concordat.participant.internal.recovery.DatabaseChecker;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,10 +34,10 @@ public final class SlotCapacity {
     }
 
     /** Compares the pool sizes with the result of each database's last check, and logs each finding once. */
-    void check(List<DataSourceRegistry.Member> members) {
+    void check(List<Member> members) {
         Map<String, Demand> servers = new HashMap<>();
-        for (DataSourceRegistry.Member member : members) {
-            DatabaseChecker.Vitals vitals = member.doctor().last();
+        for (Member member : members) {
+            Vitals vitals = member.doctor().last();
             if (vitals != null) {
                 Demand demand = new Demand(member.source(), member.connections().applicationSize(), vitals.slots());
                 member.database()

@@ -1,11 +1,18 @@
 package dev.concordat.participant.internal.jdbc.fence;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PurgeRule;
-import dev.concordat.participant.internal.jdbc.fence.AgedRows.Position;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.AgedRow;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.Position;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.OutcomesResponse;
+import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -35,11 +42,12 @@ public final class FencePurge {
     private static final Duration AFTER_KEPT_BATCH = Duration.ofSeconds(1);
     private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
 
-    private final AgedRows table;
+    private final DialectPart<FenceStore> table;
+    private final Gid.Owner owner;
     private final PurgeRule rule;
     private final Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators;
     private final String source;
-    private Position position = Position.START;
+    private @Nullable Position position;
     private boolean mayDelete;
     private boolean reportedKept;
     private @Nullable String reportedProblem;
@@ -58,7 +66,8 @@ public final class FencePurge {
             Duration retention,
             Function<List<Inquiry>, Optional<OutcomesResponse>> coordinators) {
         this.source = source;
-        this.table = new AgedRows(phaseTwo, owner, retention);
+        this.table = new DialectPart<>(phaseTwo, Dialect::fence);
+        this.owner = owner;
         this.rule = new PurgeRule(owner, retention, LATE_WORK);
         this.coordinators = coordinators;
     }
@@ -79,7 +88,7 @@ public final class FencePurge {
     }
 
     private boolean checkPrivilege() {
-        Optional<String> grant = table.missingGrant();
+        Optional<String> grant = table.get().missingDeleteGrant();
         grant.ifPresent(sql -> postpone("this role may not delete rows, so the table grows without limit. Run " + sql
                 + ", or set concordat.participant.fence-retention=off"));
         mayDelete = grant.isEmpty();
@@ -87,11 +96,9 @@ public final class FencePurge {
     }
 
     private Duration purgeBatch() {
-        List<AgedRows.Entry> entries = table.after(position, BATCH);
-        List<PurgeRule.Row> rows = entries.stream()
-                .map(AgedRows.Entry::row)
-                .filter(Objects::nonNull)
-                .toList();
+        List<AgedRow> entries = table.get().aged(owner, rule.retention(), position, BATCH);
+        List<PurgeRule.Row> rows =
+                entries.stream().map(FencePurge::row).filter(Objects::nonNull).toList();
         List<Inquiry> inquiries = rule.inquiries(rows);
         List<BranchKey> purgeable = List.of();
         if (!inquiries.isEmpty()) {
@@ -105,16 +112,29 @@ public final class FencePurge {
         }
         reportedProblem = null;
         if (entries.size() < BATCH) {
-            position = Position.START;
+            position = null;
             return interval();
         }
         position = entries.get(BATCH - 1).position();
         return purgeable.isEmpty() ? AFTER_KEPT_BATCH : BETWEEN_BATCHES;
     }
 
+    /** Returns null for a malformed or future id, which would make the coordinator reject the inquiries of the whole batch. */
+    private static PurgeRule.@Nullable Row row(AgedRow aged) {
+        Position at = aged.position();
+        try {
+            BranchKey key = new BranchKey(TransactionId.parse(at.transaction()), new BranchId(at.branch()));
+            FenceKind kind = aged.kind().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE;
+            return key.transaction().createdAt().isAfter(aged.now()) ? null : new PurgeRule.Row(key, kind, aged.age());
+        } catch (IllegalArgumentException malformed) {
+            LOG.debug("A malformed fence row is not purged, position={}", at, malformed);
+            return null;
+        }
+    }
+
     private void delete(List<BranchKey> keys) {
         if (!keys.isEmpty()) {
-            int deleted = table.delete(keys);
+            int deleted = table.get().delete(owner, rule.retention(), keys);
             LOG.debug("Purged fence rows, dataSource={}, rows={}", source, deleted);
         }
     }

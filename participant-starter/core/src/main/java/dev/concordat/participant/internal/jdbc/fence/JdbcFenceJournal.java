@@ -3,11 +3,11 @@ package dev.concordat.participant.internal.jdbc.fence;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.DialectPart;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -18,30 +18,29 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.sql.DataSource;
-import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Stores the fence in the application's own database, using the connections of phase two. Thread-safe. */
 public final class JdbcFenceJournal implements FenceJournal {
 
-    private static final String LOCK_NOT_AVAILABLE = "55P03";
-
     private final JdbcTemplate jdbc;
-    private final FenceLocation fence;
+    private final DialectPart<FenceStore> fence;
     private final Gid.Owner owner;
     private final Duration lockTimeout;
 
     /** The connections of {@code phaseTwo} must never be bound to a branch. */
     public JdbcFenceJournal(DataSource phaseTwo, Gid.Owner owner, Duration lockTimeout) {
         this.jdbc = new JdbcTemplate(phaseTwo);
-        this.fence = new FenceLocation(phaseTwo);
+        this.fence = new DialectPart<>(phaseTwo, Dialect::fence);
         this.owner = owner;
         this.lockTimeout = lockTimeout;
     }
 
     @Override
     public Optional<FenceKind> find(BranchKey key) {
-        return jdbc.query(fence.get().selectKind(owner, key), (row, number) -> kind(row.getString("kind"))).stream()
+        return jdbc
+                .query(fence.get().table().selectKind(owner, key), (row, number) -> kind(row.getString("kind")))
+                .stream()
                 .findFirst();
     }
 
@@ -53,7 +52,7 @@ public final class JdbcFenceJournal implements FenceJournal {
         }
         Set<TransactionId> transactions =
                 keys.stream().map(BranchKey::transaction).collect(Collectors.toCollection(LinkedHashSet::new));
-        jdbc.query(fence.get().selectOf(owner, transactions), row -> {
+        jdbc.query(fence.get().table().selectOf(owner, transactions), row -> {
             found.put(
                     new BranchKey(
                             TransactionId.parse(row.getString("transaction_id")),
@@ -70,26 +69,6 @@ public final class JdbcFenceJournal implements FenceJournal {
 
     @Override
     public boolean leaveTombstone(BranchKey key) {
-        return Boolean.TRUE.equals(jdbc.execute((ConnectionCallback<Boolean>) connection -> insert(connection, key)));
-    }
-
-    private boolean insert(Connection connection, BranchKey key) throws SQLException {
-        String tombstone = fence.get().insertTombstone(owner, key);
-        connection.setAutoCommit(false);
-        try (Statement statement = connection.createStatement()) {
-            // The insert waits for the transaction that holds the key; a prepared one would block it until the outcome.
-            statement.execute("set local lock_timeout = " + lockTimeout.toMillis());
-            int rows = statement.executeUpdate(tombstone);
-            connection.commit();
-            return rows == 1;
-        } catch (SQLException e) {
-            connection.rollback();
-            if (LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
-                return false;
-            }
-            throw e;
-        } finally {
-            connection.setAutoCommit(true);
-        }
+        return fence.get().insertTombstone(owner, key, lockTimeout);
     }
 }

@@ -1,0 +1,194 @@
+package dev.concordat.participant.internal.jdbc;
+
+import dev.concordat.participant.BranchAnswer;
+import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchEvidence;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
+
+/** The {@link BranchResource} for the prepared transactions of one database. */
+public final class JdbcResource implements BranchResource {
+
+    private final PreparedBranches branches;
+    private final DeferredCallbacks callbacks;
+    private final HeldTransactions held;
+    private final Settlement settlement;
+
+    /** Creates a resource that holds no transactions open and does not limit slots. */
+    public JdbcResource(DataSource phaseTwo, Gid.Owner owner, FenceJournal journal, DeferredCallbacks callbacks) {
+        this(
+                phaseTwo,
+                owner,
+                journal,
+                callbacks,
+                new HeldTransactions("none", 0, callbacks),
+                new SlotGate(new SlotGate.Bounds(0, Duration.ZERO, Duration.ZERO)));
+    }
+
+    /** The connections of {@code phaseTwo} must be in auto-commit mode and never bound to a branch. */
+    public JdbcResource(
+            DataSource phaseTwo,
+            Gid.Owner owner,
+            FenceJournal journal,
+            DeferredCallbacks callbacks,
+            HeldTransactions held,
+            SlotGate slots) {
+        this.callbacks = callbacks;
+        this.held = held;
+        this.branches = new PreparedBranches(phaseTwo, owner, journal, slots);
+        this.settlement = new Settlement(branches, callbacks, held);
+    }
+
+    PreparedBranches branches() {
+        return branches;
+    }
+
+    SlotGate slots() {
+        return branches.slots();
+    }
+
+    /** Returns the participant whose branches this resource finishes. */
+    public Gid.Owner owner() {
+        return branches.owner();
+    }
+
+    /** Returns the evidence about a branch; see {@link PreparedBranches#look}. */
+    BranchEvidence look(BranchKey key) {
+        return branches.look(key);
+    }
+
+    /** Returns the mark of another instance that holds this transaction open in this database. */
+    public Optional<String> holderElsewhere(TransactionId transaction) {
+        return branches.store().holders(owner(), transaction).stream()
+                .filter(mark -> !HeldTransactions.isMark(mark, held.instance()))
+                .findFirst();
+    }
+
+    /** Describes this participant's prepared branches that it is not allowed to finish, with remedies, oldest first. */
+    public List<String> unfinishable() {
+        return branches.store().unfinishable(owner());
+    }
+
+    /** Lists this participant's prepared branches with the tables that they lock, oldest first. */
+    public List<BlockingBranch> blocking() {
+        return branches.store().blocking(owner());
+    }
+
+    boolean remembers(BranchKey key) {
+        return branches.remembered().get(key).isPresent() || held.knows(key);
+    }
+
+    /**
+     * Runs the deferred callbacks of branches that another instance has finished, since coordinators deliver an order
+     * to any instance. Queries the database only if callbacks are waiting.
+     *
+     * @param prepared the gids from the last scan, whose branches are not finished yet
+     */
+    void hearOfOutcomes(Set<String> prepared) {
+        if (!callbacks.mayWait()) {
+            return;
+        }
+        List<BranchKey> awaited = branches.remembered().all().entrySet().stream()
+                .filter(known -> !prepared.contains(known.getValue()))
+                .map(Map.Entry::getKey)
+                .filter(settlement::isWaitedFor)
+                .toList();
+        if (!awaited.isEmpty()) {
+            settlement.hear(awaited).forEach(branches.remembered()::remove);
+        }
+    }
+
+    /** Returns the transactions that this instance holds open. */
+    public HeldTransactions held() {
+        return held;
+    }
+
+    /** Returns the role that owns the branch's prepared transaction, which may be any role. */
+    Optional<String> ownerOf(BranchKey key) {
+        return branches.store().find(owner(), key).map(BranchStore.Found::owner);
+    }
+
+    /** Whether any of these gids belongs to this participant. */
+    boolean isAnyOurs(Collection<String> gids) {
+        return gids.stream().anyMatch(gid -> Gid.parse(owner(), gid).isPresent());
+    }
+
+    @Override
+    public List<InDoubtBranch> inDoubt() {
+        return inDoubt(timeout -> timeout);
+    }
+
+    /**
+     * {@code patience} maps the original timeout of a branch that this instance prepared to its effective timeout.
+     * Other branches keep theirs, because only the preparing instance knows how long its decisions take.
+     */
+    List<InDoubtBranch> inDoubt(UnaryOperator<Duration> patience) {
+        List<InDoubtBranch> all = new ArrayList<>();
+        branches.store()
+                .inDoubt(owner())
+                .forEach(branch -> all.add(
+                        remembers(branch.branch())
+                                ? new InDoubtBranch(branch.branch(), branch.age(), patience.apply(branch.timeout()))
+                                : branch));
+        all.addAll(held.waiting());
+        return all;
+    }
+
+    @Override
+    public BranchAnswer carryOut(Order order, BranchKey key) {
+        if (order == Order.PREPARE) {
+            Optional<BranchAnswer> vote = held.vote(key);
+            if (vote.isPresent()) {
+                return vote.get();
+            }
+        } else {
+            // Roll back the held transaction first: otherwise it and the fence write could wait for each other.
+            held.decided(key, order == Order.COMMIT ? "another execution of it has voted" : "it is aborted");
+        }
+        return settle(
+                order,
+                key,
+                new PhaseTwoPlan(order, branches.remembered().get(key).orElse(null)));
+    }
+
+    @Override
+    public void disown(BranchKey key) {
+        held.decided(key, "the vote for this branch was requested from another instance");
+    }
+
+    @Override
+    public BranchAnswer withdraw(BranchKey key) {
+        return settle(
+                Order.ABORT,
+                key,
+                PhaseTwoPlan.withdrawal(branches.remembered().get(key).orElse(null)));
+    }
+
+    /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */
+    private BranchAnswer settle(Order order, BranchKey key, PhaseTwoPlan plan) {
+        BranchAnswer answer = settlement.of(order, key, plan);
+        if (answer.result() == CommitResult.DONE || answer.result() == AbortResult.DONE) {
+            branches.remembered().remove(key);
+        }
+        return answer;
+    }
+}

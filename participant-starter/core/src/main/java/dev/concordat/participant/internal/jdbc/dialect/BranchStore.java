@@ -1,0 +1,92 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.protocol.TransactionId;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
+
+/**
+ * The branches of one database: opens them, and lists and finishes the prepared ones. A prepared transaction is named
+ * by the text of its {@link Gid}, which a dialect may map to the product's own form. Those of other participants are
+ * never returned or changed. Failures are {@link DataAccessException}s. Thread-safe.
+ */
+public interface BranchStore {
+
+    /**
+     * A prepared transaction.
+     *
+     * @param owner role that owns it
+     * @param self role of this service
+     * @param ours whether this service's role can finish it
+     * @param oursAsMember whether this service's role can switch to the owner
+     */
+    record Found(String gid, String owner, String self, boolean ours, boolean oursAsMember) {
+        public boolean isForeign() {
+            return !ours && !oursAsMember;
+        }
+
+        /** Returns the role to switch to before finishing the transaction; null if no switch is needed. */
+        public @Nullable String role() {
+            return ours || !oursAsMember ? null : owner;
+        }
+    }
+
+    /**
+     * The result of a write in phase two.
+     *
+     * @param replicated whether it was this session's write and waited for any synchronous standbys
+     */
+    record Performed(PhaseTwoPlan.Effect effect, boolean replicated) {}
+
+    /** Starts tracking a branch. Sends nothing; {@link OpenBranch#begin} follows. */
+    OpenBranch open(BranchStart start);
+
+    Optional<Found> find(Gid.Owner owner, BranchKey key);
+
+    /** Whether a transaction is prepared under exactly this name. */
+    boolean isPrepared(Gid gid);
+
+    /** Lists the participant's prepared branches, oldest first. */
+    List<InDoubtBranch> inDoubt(Gid.Owner owner);
+
+    /** Lists the same branches with the tables that they lock, as far as the product shows them. */
+    List<BlockingBranch> blocking(Gid.Owner owner);
+
+    /** Commits a prepared transaction. The effect is {@code DONE} only if the commit is proven. */
+    Performed commit(Gid.Owner owner, String gid, @Nullable String role);
+
+    /** Rolls back a prepared transaction. The caller proves the result by writing the tombstone. */
+    Performed rollBack(Gid.Owner owner, String gid, @Nullable String role);
+
+    /** Returns the marks of the instances that hold a branch of this transaction open; see {@link ConversationSql#mark}. */
+    List<String> holders(Gid.Owner owner, TransactionId transaction);
+
+    /** Waits until the synchronous standbys have all that is visible; false if they did not confirm in time. */
+    default boolean awaitReplication(Gid.Owner owner) {
+        return true;
+    }
+
+    /** Returns why a branch that is neither listed as prepared nor fenced may still commit; empty if it cannot. */
+    default Optional<String> stillPending(Gid.Owner owner, BranchKey key) {
+        return Optional.empty();
+    }
+
+    /** Describes the participant's prepared branches that it is not allowed to finish, with remedies, oldest first. */
+    default List<String> unfinishable(Gid.Owner owner) {
+        return List.of();
+    }
+
+    /** Describes the tables that this session shares with a prepared branch of the same transaction. */
+    default Optional<String> overlap(Gid.Owner owner, BranchKey key, int backend) {
+        return Optional.empty();
+    }
+
+    /** Clears what is cached about the database, because the connections now reach another one or use another role. */
+    void forget();
+}

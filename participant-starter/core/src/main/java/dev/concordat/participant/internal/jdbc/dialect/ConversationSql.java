@@ -1,0 +1,31 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.protocol.TransactionId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The statements of a transaction that is held open between calls. Each returned text is one round trip. */
+public interface ConversationSql {
+
+    /** The maximum length of an instance's mark, which consists of letters, digits and {@code ._-?}. */
+    int MARK_LENGTH = 31;
+
+    /** Returns the SQL that makes {@link BranchStore#holders} return this mark for as long as the transaction is open. */
+    String mark(TransactionId transaction, String mark);
+
+    /**
+     * Returns the SQL that sets the savepoint at which a unit of work begins.
+     *
+     * @param readingSince the savepoint at which the enclosing read-only work began, if any
+     * @param onlyReads whether the server should reject this work's writes, where it can for a part of a transaction
+     */
+    String savepoint(String name, @Nullable String readingSince, boolean onlyReads);
+
+    /** Returns the SQL that ends the read-only mode of the work that began at this savepoint; empty if none is needed. */
+    Optional<String> endReadOnly(String readingSince);
+
+    /** Cancels the statement that another thread is running in the transaction. */
+    void cancel(Connection connection) throws SQLException;
+}

@@ -1,0 +1,94 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.List;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.support.JdbcUtils;
+import org.springframework.jdbc.support.MetaDataAccessException;
+
+/** Runs the {@link DatabaseChecks} of a database's dialect, and keeps the last result. Thread-safe. */
+public final class DatabaseChecker {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DatabaseChecker.class);
+
+    private final DataSource dataSource;
+    private final Gid.Owner owner;
+    private final DialectPart<DatabaseChecks> checks;
+    private volatile @Nullable Vitals last;
+
+    /** Creates a checker for the database of {@code dataSource}. */
+    public DatabaseChecker(DataSource dataSource, Gid.Owner owner) {
+        this.dataSource = dataSource;
+        this.owner = owner;
+        this.checks = new DialectPart<>(dataSource, Dialect::checks);
+    }
+
+    /** Queries the database and stores the result for {@link #last}. */
+    public Vitals examine() {
+        Vitals vitals = checks.get().examine(owner);
+        last = vitals;
+        return vitals;
+    }
+
+    /** Returns the result of the last check; null before the first. */
+    public @Nullable Vitals last() {
+        return last;
+    }
+
+    /**
+     * Fails the startup if the database is reachable but cannot participate.
+     *
+     * @throws UnfitDatabaseException with a remedy for each finding
+     */
+    public void examineAtStart(String source) {
+        try {
+            List<Diagnosis> findings = examine().findings();
+            if (!findings.isEmpty()) {
+                throw new UnfitDatabaseException(findings);
+            }
+            checks.get().examineOnce(source, owner);
+        } catch (DataAccessException e) {
+            LOG.warn("Could not check the database at startup. Branches will fail until it is reachable", e);
+        }
+    }
+
+    /**
+     * Fails the start if the database can be reached and is not a supported product, version or configuration.
+     *
+     * @throws UnfitDatabaseException with a remedy for each finding
+     */
+    public void requireSupportedAtStart() {
+        try {
+            var unused = JdbcUtils.extractDatabaseMetaData(dataSource, this::requireSupported);
+        } catch (MetaDataAccessException e) {
+            LOG.warn("The database is unreachable at startup", e);
+        }
+    }
+
+    private Dialect requireSupported(DatabaseMetaData metaData) throws SQLException {
+        Dialects dialects = new Dialects();
+        String product = metaData.getDatabaseProductName();
+        Dialect dialect = dialects.named(product)
+                .orElseThrow(() -> new UnfitDatabaseException(List.of(new Diagnosis(
+                        "The DataSource is a " + product + " database, which cannot participate",
+                        "Use one of: " + dialects.products() + "."))));
+        dialect.checks(dataSource).requireSupported(metaData);
+        return dialect;
+    }
+
+    /**
+     * Rejects a pooler that shares server sessions. The write guards are session settings, so behind such a pooler
+     * writes would bypass them and other clients would be subject to them.
+     */
+    public void requireOwnSessions() throws SQLException {
+        checks.reach().requireOwnSessions();
+    }
+}

@@ -1,0 +1,22 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+
+/** Checks whether one database can participate. A finding that prevents it is an {@link UnfitDatabaseException}. */
+public interface DatabaseChecks {
+
+    /** Checks what migrations cannot change: the version, the settings and the privileges that recovery needs. */
+    void requireSupported(DatabaseMetaData product) throws SQLException;
+
+    /** Checks that each connection keeps its server session. Called if {@link ConnectionMetadata#pooled} is true. */
+    default void requireOwnSessions() throws SQLException {}
+
+    /** Queries the current state, in few round trips: this runs every second while branches are prepared. */
+    Vitals examine(Gid.Owner owner);
+
+    /** Runs the checks that are made once, after the migrations, and logs what is risky but allowed. */
+    void examineOnce(String source, Gid.Owner owner);
+}

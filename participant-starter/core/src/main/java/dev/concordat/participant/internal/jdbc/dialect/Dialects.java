@@ -1,0 +1,43 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.ServiceLoader;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Selects the {@link Dialect} of a connection. Each instance has its own dialects, and so their caches. Thread-safe. */
+public final class Dialects {
+
+    private final List<Dialect> all = ServiceLoader.load(Dialect.class, Dialect.class.getClassLoader()).stream()
+            .map(ServiceLoader.Provider::get)
+            .toList();
+
+    /**
+     * Returns the dialect without querying the server. An unsupported product gets the first one, so that work outside
+     * global transactions goes on; the startup check rejects it, and so does the first query of a branch.
+     */
+    public Dialect of(Connection connection) throws SQLException {
+        for (Dialect dialect : all) {
+            if (dialect.isDriverOf(connection)) {
+                return dialect;
+            }
+        }
+        DatabaseMetaData metaData = connection.getMetaData();
+        return named(metaData == null ? null : metaData.getDatabaseProductName())
+                .orElse(all.get(0));
+    }
+
+    Optional<Dialect> named(@Nullable String product) {
+        return all.stream()
+                .filter(dialect -> product != null && dialect.isProduct(product))
+                .findFirst();
+    }
+
+    String products() {
+        return all.stream().map(Dialect::products).collect(Collectors.joining(", "));
+    }
+}

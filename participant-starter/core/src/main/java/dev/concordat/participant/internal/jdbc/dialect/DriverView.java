@@ -1,0 +1,56 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+
+/** One database session, as far as its driver knows it. Only methods that take a connection may query the server. */
+public interface DriverView {
+
+    /** The session's transaction status, as last reported by the server. */
+    enum State {
+        IDLE,
+        OPEN,
+        FAILED,
+        UNKNOWN
+    }
+
+    State state();
+
+    /** Returns the rules for this session's SQL. */
+    SqlRules rules();
+
+    /**
+     * Whether {@code connection} still uses this session. A driver wrapper may switch its physical connection, for
+     * example for read/write splitting. A closed connection counts as unchanged: its next use fails anyway.
+     */
+    boolean isSessionOf(Connection connection);
+
+    /** Whether the statement executes in this session; true if that cannot be determined. */
+    boolean isSessionOf(Statement statement);
+
+    /** Rolls back this session directly, whichever session its wrapper uses now. */
+    void rollBack() throws SQLException;
+
+    /** Whether the application has declared the connection read-only. Sends nothing. */
+    boolean isReadOnly(Connection connection) throws SQLException;
+
+    /** Whether the server confirms that the open transaction has written; false if the product cannot report that. */
+    boolean hasWritten(Connection connection) throws SQLException;
+
+    /** Returns a new guard against writes in this session. */
+    ReadOnlySession readOnlySession(Connection connection);
+
+    /** Whether this error is the refusal of a write in read-only mode. */
+    default boolean isReadOnlyViolation(SQLException e) {
+        return SqlStates.READ_ONLY_TRANSACTION.equals(e.getSQLState());
+    }
+
+    /** Whether a branch must begin before anything opens its local transaction, including a savepoint or a catalog query. */
+    default boolean beginsExplicitly() {
+        return false;
+    }
+
+    /** Undoes session settings that earlier branches left behind, before work outside any global transaction. */
+    default void resetBranchSettings(Connection connection) throws SQLException {}
+}

@@ -1,0 +1,53 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.protocol.TransactionId;
+import java.util.Collection;
+import java.util.stream.Collectors;
+
+/**
+ * Builds the SQL statements for the fence table. Values are inlined as literals where a statement shares a batch with
+ * one that takes no parameters; they can contain neither quotes nor backslashes. The table is always schema-qualified,
+ * because the application controls the search path and may change it between transactions.
+ *
+ * @param name the table's qualified name, quoted for its product
+ */
+public record FenceTable(String name) {
+
+    /** Name of the table, without its schema. */
+    public static final String NAME = "concordat_fence";
+
+    /** Returns the insert of the work row, which violates the key if a tombstone or another work row exists. */
+    public String insertWork(Gid.Owner owner, BranchKey key) {
+        return insert(owner, key, "work");
+    }
+
+    /** Returns the insert of a tombstone, which violates the key if a row exists. */
+    public String insertTombstone(Gid.Owner owner, BranchKey key) {
+        return insert(owner, key, "tombstone");
+    }
+
+    private String insert(Gid.Owner owner, BranchKey key, String kind) {
+        return "insert into " + name() + " (transaction_id, branch, participant, kind, coordinator) values ('"
+                + key.transaction() + "', '" + key.branch() + "', '" + owner.participant() + "', '" + kind + "', '"
+                + owner.cluster() + "')";
+    }
+
+    /** Returns a query for the kind of a branch's row, with one column and at most one row. */
+    public String selectKind(Gid.Owner owner, BranchKey key) {
+        return "select kind from " + name() + " where transaction_id = '" + key.transaction() + "' and branch = '"
+                + key.branch() + "' and participant = '" + owner.participant() + "'";
+    }
+
+    /** Returns a query for this participant's rows of all branches of these transactions, which must not be empty. */
+    public String selectOf(Gid.Owner owner, Collection<TransactionId> transactions) {
+        return transactions.stream()
+                .map(TransactionId::value)
+                .collect(Collectors.joining(
+                        "', '",
+                        "select transaction_id, branch, kind from " + name() + " where participant = '"
+                                + owner.participant() + "' and transaction_id in ('",
+                        "')"));
+    }
+}

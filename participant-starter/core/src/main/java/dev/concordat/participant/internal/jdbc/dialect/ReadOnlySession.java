@@ -1,0 +1,35 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+
+/**
+ * Makes the server reject writes by statements outside a local transaction, including writes through functions. It uses
+ * a session setting, which also covers statements on the unwrapped driver connection.
+ */
+public interface ReadOnlySession {
+
+    /** Whether this object has made the session read-only. */
+    boolean isOn();
+
+    /** Makes the session read-only. Takes one round trip the first time and none afterwards. */
+    void on() throws SQLException;
+
+    /** Makes only the new transaction read-only, in one round trip. It must not have executed any statement yet. */
+    void onForThisTransaction() throws SQLException;
+
+    /** Whether the server reports that read-only mode has since been switched off. */
+    boolean wasSwitchedOff();
+
+    /** Ends read-only mode. Takes one round trip if it was on. */
+    void off() throws SQLException;
+
+    /** As {@link #off}, after a driver wrapper has switched to another session. The setting belongs to the old one. */
+    void offInFormerSession() throws SQLException;
+
+    /** As {@link #off}, but aborts the connection on failure, because it must not return to its pool. */
+    void offOrAbort() throws SQLException;
+
+    /** Called after {@link Connection#setReadOnly}, which some drivers implement with the same session setting. */
+    default void driverModeChanged() throws SQLException {}
+}

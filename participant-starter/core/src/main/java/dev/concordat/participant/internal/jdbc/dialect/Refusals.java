@@ -1,0 +1,92 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.protocol.TransactionId;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+
+/** Creates the exceptions for work that cannot be part of a global transaction, each with the reason and a remedy. */
+public final class Refusals {
+
+    private Refusals() {}
+
+    public static BranchRefusedException writesOutside(TransactionId transaction, @Nullable SQLException cause) {
+        return new BranchRefusedException(
+                transaction,
+                "a write outside a local transaction would be committed immediately and stay after an abort:"
+                        + " put @Transactional on the method, or give up atomicity for such writes with"
+                        + " concordat.participant.allow-auto-commit-writes=true. The server ran the statement read-only"
+                        + (cause == null ? "" : ": " + cause.getMessage()),
+                cause);
+    }
+
+    public static BranchRefusedException transactionCommand(TransactionId transaction, String command) {
+        return new BranchRefusedException(
+                transaction,
+                command + " was sent as SQL, which would begin or end a local transaction"
+                        + " outside the control of the global one: use @Transactional, a"
+                        + " TransactionTemplate, or the methods of the JDBC connection",
+                null);
+    }
+
+    public static BranchRefusedException endedElsewhere(BranchKey key) {
+        return new BranchRefusedException(
+                key.transaction(),
+                "the local transaction of branch " + key.branch()
+                        + " was ended by SQL (COMMIT, ROLLBACK or PREPARE TRANSACTION) or on the driver's own"
+                        + " connection, and what it wrote may be committed: the global transaction cannot"
+                        + " commit. End it through @Transactional or the methods of the JDBC connection",
+                null);
+    }
+
+    public static BranchRefusedException sessionSwitched(TransactionId transaction) {
+        return new BranchRefusedException(
+                transaction,
+                "the JDBC driver switched to another physical connection while a local transaction or a statement was"
+                        + " in use, so the work cannot be prepared as one branch. Let the driver switch only between"
+                        + " local transactions, and create statements after calling setReadOnly",
+                null);
+    }
+
+    public static BranchRefusedException onReplica(BranchKey key) {
+        return new BranchRefusedException(
+                key.transaction(),
+                "branch " + key.branch() + " began on a standby, where nothing can be prepared. Use the primary's"
+                        + " DataSource; if the standby has just been promoted, try again",
+                null);
+    }
+
+    public static BranchRefusedException notOfThisBranch(BranchKey key) {
+        return new BranchRefusedException(
+                key.transaction(),
+                "a statement from outside this transaction used the connection on which branch " + key.branch()
+                        + " is open, and would become part of that branch. Give it its own"
+                        + " connection with @Transactional(propagation = REQUIRES_NEW),"
+                        + " which commits independently of the global transaction",
+                null);
+    }
+
+    public static BranchRefusedException unseenInConversation(TransactionId transaction) {
+        return new BranchRefusedException(
+                transaction,
+                "work on the driver's own connection (COPY, large objects, an unwrapped"
+                        + " connection) cannot be part of a conversation, whose connection is shared"
+                        + " between calls. Use prepare = ON_RETURN for this transaction, or use plain SQL",
+                null);
+    }
+
+    public static BranchRefusedException sessionInConversation(TransactionId transaction) {
+        return new BranchRefusedException(
+                transaction,
+                "the schema of a session cannot be changed within a conversation, whose"
+                        + " connection is shared between calls. Use SET LOCAL search_path, or set the"
+                        + " same schema for all calls before the local transaction begins",
+                null);
+    }
+
+    public static BranchRefusedException tooLate(BranchKey key, @Nullable SQLException cause) {
+        return new BranchRefusedException(
+                key.transaction(), "branch " + key.branch() + " has already ended; this work came too late", cause);
+    }
+}

@@ -1,0 +1,28 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.protocol.TransactionId;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** Inspects the SQL texts of one product. Thread-safe. */
+public interface SqlRules {
+
+    SqlTraits traits(String sql);
+
+    /**
+     * Rejects an auto-commit statement that would take effect immediately although the session is read-only.
+     *
+     * @param databases supplies the service's databases, for rules that depend on their catalogs
+     * @throws BranchRefusedException with the reason and a remedy
+     */
+    void checkAutoCommit(TransactionId transaction, String sql, Supplier<List<BranchStore>> databases);
+
+    /** Whether the SQL may make a read-only transaction writable, or end it and write in the next one. */
+    boolean mayLeaveReadOnlyTransaction(String sql);
+
+    /** Whether the SQL only sets the characteristics of the next transaction, and so must precede the branch. */
+    default boolean precedesTransaction(String sql) {
+        return false;
+    }
+}

@@ -1,0 +1,20 @@
+package dev.concordat.participant.internal.jdbc.dialect;
+
+import org.jspecify.annotations.Nullable;
+
+/** The few properties of an SQL text that the server would reveal only when it is too late. */
+public interface SqlTraits {
+
+    /** Returns the command in the text that begins or ends a transaction; null if there is none. */
+    @Nullable
+    String endsTransaction();
+
+    /** Whether it may roll back to a savepoint. */
+    boolean goesBack();
+
+    /** Whether it may set session state that outlives the transaction. */
+    boolean setsSession();
+
+    /** Whether it most likely writes nothing and locks no row; a function that it calls still may. */
+    boolean seemsToRead();
+}

@@ -1,0 +1,53 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Finds the fence table once, by the search path of phase two's connections. Thread-safe. */
+final class FenceLocation implements Supplier<FenceTable> {
+
+    private static final String SCHEMA = "select n.nspname from pg_catalog.pg_class c"
+            + " join pg_catalog.pg_namespace n on n.oid = c.relnamespace"
+            + " where c.oid = pg_catalog.to_regclass('" + FenceTable.NAME + "')";
+
+    private final JdbcTemplate jdbc;
+    private final AtomicReference<@Nullable FenceTable> found = new AtomicReference<>();
+
+    /** The connections of {@code phaseTwo} must never be bound to a branch. */
+    FenceLocation(DataSource phaseTwo) {
+        this.jdbc = new JdbcTemplate(phaseTwo);
+    }
+
+    /**
+     * Returns the table, qualified by its schema.
+     *
+     * @throws IllegalStateException if the table does not exist
+     */
+    @Override
+    public FenceTable get() {
+        FenceTable known = found.get();
+        if (known != null) {
+            return known;
+        }
+        List<String> schemas = jdbc.query(SCHEMA, (row, number) -> row.getString(1));
+        if (schemas.isEmpty()) {
+            throw new IllegalStateException("The table " + FenceTable.NAME
+                    + " does not exist, or is not on the search path of the role that"
+                    + " finishes branches. Run the script in db/participant of the starter's"
+                    + " jar, or set concordat.participant.initialize-schema=always");
+        }
+        String schema = schemas.get(0);
+        FenceTable table = inSchema(schema);
+        found.set(table);
+        return table;
+    }
+
+    static FenceTable inSchema(String schema) {
+        return new FenceTable(PrepareRole.quoted(schema) + "." + FenceTable.NAME);
+    }
+}

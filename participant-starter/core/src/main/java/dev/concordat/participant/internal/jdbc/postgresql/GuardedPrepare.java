@@ -1,0 +1,38 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+
+/**
+ * Builds the SQL batch that prepares a branch. In a failed transaction, PREPARE TRANSACTION alone rolls back without an
+ * error, and the branch would vote yes with nothing prepared. In the batch, the preceding statements fail instead, and
+ * the server skips the rest. The fence row makes the branch's key unique, and its visibility proves the commit.
+ */
+final class GuardedPrepare {
+
+    private GuardedPrepare() {}
+
+    /**
+     * Returns the batch, which takes one round trip. The lock timeout comes first, because a deferred constraint may
+     * wait for a transaction that is deleting the referenced row. Deferred constraints and triggers run under the role
+     * that the application set. The role is reset after that, because a prepared transaction belongs to the role that
+     * prepares it.
+     *
+     * @param bound the statement returned by {@link #bound} or {@link #boundUnlessSet}
+     */
+    static String sql(Gid gid, String bound, FenceTable fence, String role) {
+        return bound + "; set constraints all immediate; " + role + fence.insertWork(gid.owner(), gid.key())
+                + "; prepare transaction '" + gid.format() + "'";
+    }
+
+    /** Returns SQL that sets the lock timeout, a duration in PostgreSQL's format, for the rest of the transaction. */
+    static String bound(String lockTimeout) {
+        return "set local lock_timeout = '" + lockTimeout + "'";
+    }
+
+    /** Like {@link #bound}, but keeps a timeout that the application may have set, which only the server can detect. */
+    static String boundUnlessSet(String lockTimeout) {
+        return "select pg_catalog.set_config('lock_timeout', '" + lockTimeout + "', true)"
+                + " where pg_catalog.current_setting('lock_timeout') = '0'";
+    }
+}

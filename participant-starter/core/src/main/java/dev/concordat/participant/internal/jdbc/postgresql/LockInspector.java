@@ -1,0 +1,146 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Inspects the locks of other sessions, using the connections of phase two. Thread-safe. */
+final class LockInspector {
+
+    /**
+     * Returns for each server process how long it has waited, for which tables, and the prepared transaction at the
+     * head of its wait chain. A prepared transaction has no process, so its locks are identified by the virtual
+     * transaction of the lock on its id.
+     *
+     * <p>The estimated cost must stay below {@code jit_above_cost}, or the server compiles the query at every
+     * execution. The planner overestimates the recursion, so nothing expensive is computed per row of {@code queue},
+     * and the subquery around the parameter keeps the estimate independent of the number of processes.
+     */
+    static final String WAITS = """
+            with recursive queue (root, pid) as (
+              select pid, pid from unnest((select ?::int[])) as asked (pid)
+              union
+              select q.root, b.pid from queue q
+                cross join lateral unnest(pg_catalog.pg_blocking_pids(q.pid)) as b (pid) where b.pid <> 0),
+            locks as materialized (select * from pg_catalog.pg_locks),
+            prepared as materialized (
+              select p.gid, l.virtualtransaction from pg_catalog.pg_prepared_xacts p
+                join locks l on l.pid is null and l.locktype = 'transactionid' and l.transactionid = p.transaction),
+            blocked as materialized (
+              select w.pid, p.gid, array(select o.relation from locks o
+                       where o.pid is null and o.virtualtransaction = p.virtualtransaction) as relations
+                from locks w
+                join locks h on h.pid is null and h.granted and h.locktype = w.locktype
+                  and (h.database, h.relation, h.page, h.tuple, h.transactionid, h.classid, h.objid, h.objsubid)
+                    is not distinct from
+                    (w.database, w.relation, w.page, w.tuple, w.transactionid, w.classid, w.objid, w.objsubid)
+                join prepared p on p.virtualtransaction = h.virtualtransaction
+               where not w.granted),
+            holders as materialized (
+              select distinct q.root, b.gid, b.relations from queue q left join blocked b on b.pid = q.pid),
+            written as materialized (
+              select t.pid, t.locktype, t.relation from locks t
+                join pg_catalog.pg_class c on c.oid = t.relation and c.relkind in ('r', 'p')
+               where t.granted and (t.locktype = 'tuple' or t.locktype = 'relation' and t.mode = 'RowExclusiveLock'))
+            select h.root as backend,
+                   extract(epoch from clock_timestamp() - own.waitstart) * 1000 as waited,
+                   coalesce(own.relation::regclass::text, (
+                     select string_agg(distinct t.relation::regclass::text, ', ') from written t
+                     where t.pid = own.pid and t.locktype = 'tuple'), (
+                     select string_agg(distinct t.relation::regclass::text, ', ') from written t
+                     where t.pid = own.pid and t.locktype = 'relation'
+                       and (h.gid is null or t.relation = any (h.relations))))
+                     as tables,
+                   h.gid
+              from holders h
+              join locks own on own.pid = h.root and not own.granted
+             order by h.root, h.gid nulls last
+            """;
+
+    private static final String OVERLAP = """
+            with locks as materialized (select * from pg_catalog.pg_locks)
+            select p.gid, string_agg(distinct c.oid::regclass::text, ', ') as tables
+              from pg_catalog.pg_prepared_xacts p
+              join locks id on id.pid is null and id.locktype = 'transactionid' and id.transactionid = p.transaction
+              join locks theirs on theirs.pid is null and theirs.locktype = 'relation'
+                and theirs.mode = 'RowExclusiveLock' and theirs.virtualtransaction = id.virtualtransaction
+              join locks mine on mine.pid = ? and mine.locktype = 'relation'
+                and mine.relation = theirs.relation and mine.database = theirs.database
+              join pg_catalog.pg_class c on c.oid = mine.relation and c.relkind in ('r', 'p')
+             where p.database = current_database() and starts_with(p.gid, ?)
+             group by p.gid order by p.gid limit 1
+            """;
+
+    private final JdbcTemplate jdbc;
+
+    LockInspector(DataSource phaseTwo) {
+        this.jdbc = new JdbcTemplate(phaseTwo);
+    }
+
+    /**
+     * A server process that waits for a lock.
+     *
+     * @param waited duration of the wait; zero if it has only just begun
+     * @param tables the affected tables, if they can be determined
+     * @param holder gid of a prepared transaction at the head of the wait chain
+     */
+    record Wait(
+            int backend,
+            Duration waited,
+            @Nullable String tables,
+            @Nullable String holder) {
+
+        String what() {
+            return tables == null ? "a lock" : "a lock on " + tables;
+        }
+    }
+
+    /** Returns the lock waits of these server processes. */
+    List<Wait> waits(Collection<Integer> backends) {
+        return jdbc.query(
+                WAITS,
+                (row, number) -> new Wait(
+                        row.getInt("backend"),
+                        Duration.ofMillis(Math.max(0, row.getLong("waited"))),
+                        row.getString("tables"),
+                        row.getString("gid")),
+                (Object) backends.toArray(new Integer[0]));
+    }
+
+    /** Cancels the current statement of a server process. */
+    void cancel(int backend) {
+        jdbc.query("select pg_catalog.pg_cancel_backend(?)", row -> {}, backend);
+    }
+
+    /** Finds tables that this process uses and in which an earlier branch of its transaction has prepared rows. */
+    Optional<Overlap> overlap(Gid.Owner owner, BranchKey key, int backend) {
+        return jdbc
+                .query(
+                        OVERLAP,
+                        (row, number) -> new Overlap(key, row.getString("gid"), row.getString("tables")),
+                        backend,
+                        Gid.prefix(owner) + key.transaction() + ":")
+                .stream()
+                .findFirst();
+    }
+
+    /** The tables that two branches of one transaction have both used. */
+    record Overlap(BranchKey key, String holder, String tables) {
+
+        String explanation() {
+            String branch =
+                    Gid.branchOf(holder).map(found -> found.branch().value()).orElse("?");
+            return "branch " + key.branch() + " has used " + tables + ", in which branch " + branch
+                    + " of the same transaction has prepared rows. PostgreSQL hides prepared rows until the"
+                    + " outcome, even from the same global transaction. Do both in one local transaction: put"
+                    + " @Transactional on the method that is @GlobalTransactional, so that the second save sees"
+                    + " the first";
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Checks the version of a PostgreSQL server, its slots for prepared transactions, and the fence table. */
+final class PostgresChecks implements DatabaseChecks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PostgresChecks.class);
+
+    /** The first PostgreSQL version with {@code pg_locks.waitstart} and {@code pg_proc.prosqlbody}. */
+    static final int OLDEST_VERSION = 14;
+
+    private static final int NEWEST_VERSION = 18;
+
+    private static final String EXAMINATION = """
+            select current_setting('max_prepared_transactions')::int as slots,
+                   array(select gid from pg_prepared_xacts) as prepared,
+                   to_regclass('concordat_fence') is not null as fence,
+                   case when to_regclass('concordat_fence') is null then false else
+                     has_table_privilege(to_regclass('concordat_fence')::oid, 'select')
+                     and has_table_privilege(to_regclass('concordat_fence')::oid, 'insert') end as writable,
+                   coalesce((select extract(epoch from max(clock_timestamp() - prepared))::bigint
+                             from pg_prepared_xacts
+                             where database = current_database() and starts_with(gid, 'concordat:')), 0) as oldest
+            """;
+
+    private final DataSource dataSource;
+
+    PostgresChecks(DataSource dataSource) {
+        this.dataSource = dataSource;
+    }
+
+    @Override
+    public void requireSupported(DatabaseMetaData product) throws SQLException {
+        int major = product.getDatabaseMajorVersion();
+        // A proxy that does not know the version reports 0.
+        if (major > 0 && major < OLDEST_VERSION) {
+            throw new UnfitDatabaseException(List.of(new Diagnosis(
+                    "the server is PostgreSQL " + major + ", and global transactions need PostgreSQL " + OLDEST_VERSION
+                            + " or later",
+                    "Upgrade the server (" + OLDEST_VERSION + " to " + NEWEST_VERSION
+                            + " are supported), or list this DataSource in"
+                            + " concordat.participant.excluded-data-sources, which gives up atomicity"
+                            + " for its writes.")));
+        }
+        if (major > NEWEST_VERSION) {
+            LOG.warn(
+                    "This version of Concordat is not tested with the server's version of PostgreSQL, version={},"
+                            + " newestTested={}",
+                    major,
+                    NEWEST_VERSION);
+        }
+    }
+
+    @Override
+    public void requireOwnSessions() throws SQLException {
+        if (SharedSessions.areGivenBy(dataSource)) {
+            throw new UnfitDatabaseException(List.of(new Diagnosis(
+                    "a pooler (such as PgBouncer in transaction mode) assigns a different server session to each"
+                            + " transaction, but the protection against auto-commit writes is a session setting",
+                    "Use session pooling for this service (pool_mode=session in PgBouncer, for"
+                            + " the database or the user), or connect to PostgreSQL directly.")));
+        }
+    }
+
+    @Override
+    public Vitals examine(Gid.Owner owner) {
+        return new JdbcTemplate(dataSource)
+                .query(
+                        EXAMINATION,
+                        (row, number) -> new Vitals(
+                                row.getInt("slots"),
+                                List.of((String[]) row.getArray("prepared").getArray()),
+                                findings(row.getInt("slots"), row.getBoolean("fence"), row.getBoolean("writable")),
+                                row.getLong("oldest")))
+                .get(0);
+    }
+
+    @Override
+    public void examineOnce(String source, Gid.Owner owner) {
+        ReplicationCheck.run(source, dataSource);
+    }
+
+    /** Returns the problems that the check has found, if any. */
+    static List<Diagnosis> findings(int slots, boolean hasFence, boolean canWriteFence) {
+        List<Diagnosis> findings = new ArrayList<>();
+        if (slots == 0) {
+            findings.add(new Diagnosis(
+                    "max_prepared_transactions is 0, so PostgreSQL cannot prepare any transaction",
+                    "Set max_prepared_transactions in postgresql.conf to at least the sum of the connection pool sizes"
+                            + " of all participants on this server (100 is a good start; on standbys at least the same)"
+                            + " and restart PostgreSQL."));
+        }
+        if (!hasFence) {
+            findings.add(new Diagnosis(
+                    "the table concordat_fence is missing",
+                    "Set concordat.participant.initialize-schema=always, or create the table"
+                            + " in your own migrations with classpath:db/participant-flyway (Flyway) or"
+                            + " db/participant-liquibase/concordat-fence.xml (Liquibase)."));
+        } else if (!canWriteFence) {
+            findings.add(new Diagnosis(
+                    "this role may not read and insert rows of the table concordat_fence",
+                    "Grant SELECT and INSERT on concordat_fence to the role of the application, and DELETE so that old"
+                            + " rows can be purged."));
+        }
+        return findings;
+    }
+}

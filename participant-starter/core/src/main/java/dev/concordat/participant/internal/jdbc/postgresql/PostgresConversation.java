@@ -1,0 +1,61 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.protocol.TransactionId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.PGConnection;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Conversations in PostgreSQL. A held session shows its transaction and instance in its {@code application_name}. */
+final class PostgresConversation implements ConversationSql {
+
+    private static String prefix(TransactionId transaction) {
+        return "held " + transaction.value() + " ";
+    }
+
+    static List<String> holders(JdbcTemplate jdbc, TransactionId transaction) {
+        String prefix = prefix(transaction);
+        return jdbc
+                .queryForList(
+                        "select application_name from pg_catalog.pg_stat_activity"
+                                + " where datname = current_database() and application_name like ?",
+                        String.class,
+                        prefix + "%")
+                .stream()
+                .map(name -> String.valueOf(name).substring(prefix.length()))
+                .toList();
+    }
+
+    @Override
+    public String mark(TransactionId transaction, String mark) {
+        return "set local application_name = '" + prefix(transaction) + mark + "'";
+    }
+
+    @Override
+    public String savepoint(String name, @Nullable String readingSince, boolean onlyReads) {
+        return (readingSince == null ? "" : writable(readingSince)) + "savepoint " + name
+                + (onlyReads ? "; set transaction read only" : "");
+    }
+
+    @Override
+    public Optional<String> endReadOnly(String readingSince) {
+        return Optional.of(writable(readingSince));
+    }
+
+    /**
+     * Read-only mode lasts as long as the preceding savepoint, which can be recreated because nothing was written since.
+     * Work nested in read-only work may write, and afterwards so may the enclosing work.
+     */
+    private static String writable(String readingSince) {
+        return "release savepoint " + readingSince + "; savepoint " + readingSince + "; ";
+    }
+
+    @Override
+    public void cancel(Connection connection) throws SQLException {
+        connection.unwrap(PGConnection.class).cancelQuery();
+    }
+}

@@ -1,0 +1,58 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/** The dialect for PostgreSQL with pgjdbc. */
+public final class PostgresDialect implements Dialect {
+
+    private final PostgresMetadata metadata = new PostgresMetadata();
+    private final PostgresRules rules = new PostgresRules();
+
+    @Override
+    public String products() {
+        return "PostgreSQL " + PostgresChecks.OLDEST_VERSION + " or later";
+    }
+
+    @Override
+    public boolean isDriverOf(Connection connection) throws SQLException {
+        return PostgresDriver.isDriverOf(connection);
+    }
+
+    @Override
+    public boolean isProduct(String name) {
+        return name.equals("PostgreSQL");
+    }
+
+    @Override
+    public ConnectionMetadata metadata(Connection connection, boolean current) throws SQLException {
+        return metadata.of(connection, current);
+    }
+
+    @Override
+    public DriverView driver(Connection connection) throws SQLException {
+        return new PostgresDriver(connection, rules);
+    }
+
+    @Override
+    public BranchStore branches(DataSource phaseTwo) {
+        return new PostgresBranchStore(phaseTwo);
+    }
+
+    @Override
+    public FenceStore fence(DataSource phaseTwo) {
+        return new PostgresFence(phaseTwo);
+    }
+
+    @Override
+    public DatabaseChecks checks(DataSource phaseTwo) {
+        return new PostgresChecks(phaseTwo);
+    }
+}

@@ -1,0 +1,164 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.BaseStatement;
+import org.postgresql.core.NativeQuery;
+import org.postgresql.core.Parser;
+import org.postgresql.core.TransactionState;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Exposes the session state that the driver has already received, without querying the server. With a driver other than
+ * pgjdbc, all state is unknown.
+ */
+final class PostgresDriver implements DriverView {
+
+    private static final boolean PRESENT =
+            ClassUtils.isPresent("org.postgresql.core.BaseConnection", PostgresDriver.class.getClassLoader());
+
+    private final @Nullable Driver driver;
+    private final PostgresRules rules;
+
+    PostgresDriver(Connection connection, PostgresRules rules) throws SQLException {
+        this.driver = PRESENT ? Driver.find(connection) : null;
+        this.rules = rules;
+    }
+
+    static boolean isDriverOf(Connection connection) throws SQLException {
+        return PRESENT && Driver.find(connection) != null;
+    }
+
+    @Override
+    public PostgresRules rules() {
+        return rules;
+    }
+
+    @Override
+    public boolean isReadOnly(Connection connection) throws SQLException {
+        return connection.isReadOnly();
+    }
+
+    @Override
+    public boolean hasWritten(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select pg_catalog.pg_current_xact_id_if_assigned()")) {
+            return row.next() && row.getString(1) != null;
+        }
+    }
+
+    @Override
+    public ReadOnlySession readOnlySession(Connection connection) {
+        return new PostgresReadOnlySession(connection, this);
+    }
+
+    @Override
+    public boolean isSessionOf(Connection connection) {
+        try {
+            Driver now = driver == null ? null : Driver.find(connection);
+            return driver == null || (now != null && driver.is(now.connection));
+        } catch (SQLException closed) {
+            return true;
+        }
+    }
+
+    @Override
+    public boolean isSessionOf(Statement statement) {
+        try {
+            return driver == null || driver.owns(statement);
+        } catch (SQLException closed) {
+            return true;
+        }
+    }
+
+    /** The physical connection, for cleaning up a session that a wrapper has left; null if closed or unknown. */
+    @Nullable
+    Connection physical() throws SQLException {
+        return driver == null || driver.connection.isClosed() ? null : driver.connection;
+    }
+
+    @Override
+    public void rollBack() throws SQLException {
+        Connection physical = physical();
+        if (physical != null && !physical.getAutoCommit()) {
+            physical.rollback();
+        }
+    }
+
+    @Override
+    public State state() {
+        return driver == null ? State.UNKNOWN : driver.state();
+    }
+
+    /** Returns a setting that the server reports automatically; null if it does not, as with some older versions. */
+    @Nullable
+    String setting(String name) {
+        return driver == null ? null : driver.connection.getParameterStatus(name);
+    }
+
+    /** Returns the login role of the connection, regardless of later role changes; null if unknown. */
+    @Nullable
+    String login() throws SQLException {
+        return driver == null ? null : driver.connection.getMetaData().getUserName();
+    }
+
+    /** Splits SQL into statements in the same way as the driver. */
+    static List<String> statements(String sql) {
+        return PRESENT ? Driver.statements(sql) : List.of(sql);
+    }
+
+    /** A separate class, so that the driver's classes are loaded only if they are present. */
+    private record Driver(BaseConnection connection) {
+
+        static @Nullable Driver find(Connection connection) throws SQLException {
+            return connection.isWrapperFor(BaseConnection.class)
+                    ? new Driver(connection.unwrap(BaseConnection.class))
+                    : null;
+        }
+
+        /** Proxies of one physical connection may differ, but they share its query executor. */
+        @SuppressWarnings("ReferenceEquality")
+        boolean is(BaseConnection other) {
+            return other == connection
+                    || (other.getQueryExecutor() != null && other.getQueryExecutor() == connection.getQueryExecutor());
+        }
+
+        boolean owns(Statement statement) throws SQLException {
+            // Untyped, because a proxy may wrap the result of unwrap in another plain Statement.
+            Class<?> type = BaseStatement.class;
+            if (statement.isWrapperFor(type)
+                    && statement.unwrap(type) instanceof BaseStatement own
+                    && own.getConnection() instanceof BaseConnection its) {
+                return is(its);
+            }
+            return true;
+        }
+
+        State state() {
+            TransactionState state = connection.getTransactionState();
+            return switch (state) {
+                case IDLE -> State.IDLE;
+                case OPEN -> State.OPEN;
+                case FAILED -> State.FAILED;
+            };
+        }
+
+        static List<String> statements(String sql) {
+            try {
+                return Parser.parseJdbcSql(sql, true, false, true, false, false).stream()
+                        .map((NativeQuery query) -> query.nativeSql)
+                        .toList();
+            } catch (SQLException unreadable) {
+                // The server will report the error when the SQL is executed.
+                return List.of(sql);
+            }
+        }
+    }
+}

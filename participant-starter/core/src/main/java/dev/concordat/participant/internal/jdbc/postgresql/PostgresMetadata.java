@@ -1,0 +1,145 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.Map;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.core.TransactionState;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Caches the database and role of each physical connection, at the cost of one query per connection and none per
+ * branch. If no transaction is open, the query does not open one, so it takes no snapshot that the business statements
+ * would see. Thread-safe.
+ *
+ * <p>A server is identified by the system identifier that {@code initdb} gave it, which its physical copies share, and
+ * by its start time in microseconds: no two servers share that, and no connection outlives it. Where {@code
+ * pg_control_system()} is not allowed, the start time takes the place of the system identifier.
+ */
+final class PostgresMetadata {
+
+    private static final boolean PRESENT =
+            ClassUtils.isPresent("org.postgresql.core.BaseConnection", PostgresMetadata.class.getClassLoader());
+    private static final String INSUFFICIENT_PRIVILEGE = "42501";
+    private static final String SYSTEM_IDENTIFIER =
+            "(select system_identifier::text from pg_catalog.pg_control_system())";
+    private static final String STARTED =
+            "(extract(epoch from pg_catalog.pg_postmaster_start_time()) * 1000000)::bigint";
+    private static final String STARTED_AT = "'started ' || " + STARTED;
+    private static final String ALLOWED =
+            "select pg_catalog.has_function_privilege('pg_catalog.pg_control_system()', 'execute')";
+    private static final String REST = " as server, d.oid::bigint as oid, d.datname::text as name,"
+            + " session_user::text as session_user_name, current_user::text as role_name,"
+            + " (select r.rolsuper from pg_catalog.pg_roles r where r.rolname = current_user) as superuser,"
+            + " pg_catalog.current_setting('lock_timeout') as lock_timeout, pg_catalog.pg_is_in_recovery() as standby,"
+            + " pg_catalog.pg_backend_pid() as backend, " + STARTED + " as started"
+            + " from pg_catalog.pg_database d where d.datname = pg_catalog.current_database()";
+
+    private final Map<Connection, ConnectionMetadata> known = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /**
+     * Returns the connection's metadata. It is queried again only if the connection cannot be unwrapped to the
+     * driver's, or if a standby has reported its promotion. A standby does so with its next response, so {@link
+     * ConnectionMetadata#standby} may be out of date.
+     *
+     * @throws SQLException if the server does not respond or is not PostgreSQL
+     */
+    ConnectionMetadata of(Connection connection, boolean current) throws SQLException {
+        Connection physical = PRESENT ? Driver.find(connection) : null;
+        if (physical == null) {
+            return askInside(connection);
+        }
+        ConnectionMetadata introduction = known.get(physical);
+        if (introduction == null || (introduction.standby() && (current || !Driver.reportsStandby(physical)))) {
+            introduction = ask(physical);
+            known.put(physical, introduction);
+        }
+        return introduction;
+    }
+
+    private static ConnectionMetadata ask(Connection physical) throws SQLException {
+        if (!Driver.isIdle(physical)) {
+            return askInside(physical);
+        }
+        boolean autoCommit = physical.getAutoCommit();
+        // Sends nothing while no transaction is open.
+        physical.setAutoCommit(true);
+        try {
+            return askIdle(physical);
+        } finally {
+            physical.setAutoCommit(autoCommit);
+        }
+    }
+
+    /** Without an open transaction a failed query does no harm, so the privilege is not checked first. */
+    private static ConnectionMetadata askIdle(Connection connection) throws SQLException {
+        try {
+            return query(connection, SYSTEM_IDENTIFIER);
+        } catch (SQLException e) {
+            if (INSUFFICIENT_PRIVILEGE.equals(e.getSQLState())) {
+                return query(connection, STARTED_AT);
+            }
+            throw e;
+        }
+    }
+
+    /** Checks the privilege first, because a failed query would abort the open transaction. */
+    private static ConnectionMetadata askInside(Connection connection) throws SQLException {
+        boolean allowed;
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(ALLOWED)) {
+            allowed = row.next() && row.getBoolean(1);
+        }
+        return query(connection, allowed ? SYSTEM_IDENTIFIER : STARTED_AT);
+    }
+
+    private static ConnectionMetadata query(Connection connection, String server) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select " + server + REST)) {
+            if (!row.next()) {
+                throw new SQLException("the server did not return the identity of the database");
+            }
+            int backend = row.getInt("backend");
+            return new ConnectionMetadata(
+                    new DatabaseIdentity(row.getString("server"), row.getLong("oid"), row.getLong("started")),
+                    row.getString("name"),
+                    row.getString("session_user_name"),
+                    row.getString("role_name"),
+                    row.getBoolean("superuser"),
+                    row.getString("lock_timeout"),
+                    row.getBoolean("standby"),
+                    backend,
+                    PRESENT && Driver.wasToldOfAnother(connection, backend));
+        }
+    }
+
+    /** A separate class, so that the driver's classes are loaded only if they are present. */
+    private static final class Driver {
+
+        private Driver() {}
+
+        /** Returns the driver's connection; null if the wrapper does not expose it. */
+        static @Nullable Connection find(Connection connection) throws SQLException {
+            return connection.isWrapperFor(BaseConnection.class) ? connection.unwrap(BaseConnection.class) : null;
+        }
+
+        static boolean wasToldOfAnother(Connection connection, int backend) throws SQLException {
+            return find(connection) instanceof BaseConnection physical && physical.getBackendPID() != backend;
+        }
+
+        static boolean reportsStandby(Connection physical) {
+            return "on".equals(((BaseConnection) physical).getParameterStatus("in_hot_standby"));
+        }
+
+        static boolean isIdle(Connection physical) {
+            return ((BaseConnection) physical).getTransactionState() == TransactionState.IDLE;
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.NoSlotException;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+
+/** Sends PREPARE TRANSACTION for one branch, under the role of phase two. */
+final class PostgresPrepare {
+
+    private final BranchStart start;
+    private final PostgresDriver driver;
+    private final FenceLocation fence;
+    private final PrepareRole roles;
+    private final PreparedTransactions prepared;
+
+    PostgresPrepare(BranchStart start, FenceLocation fence, PrepareRole roles, PreparedTransactions prepared) {
+        this.start = start;
+        this.driver = (PostgresDriver) start.driver();
+        this.fence = fence;
+        this.roles = roles;
+        this.prepared = prepared;
+    }
+
+    /** {@code bound} is the statement that limits the lock wait of PREPARE. */
+    void prepare(Connection connection, Gid gid, String bound, OpenBranch.Voting voting) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            voting.prepare(gid, () -> execute(statement, GuardedPrepare.sql(gid, bound, fence.get(), role())));
+            if (ReplicationBarrier.mayHaveBeenCanceled(statement) && !voting.isPrepared(gid)) {
+                throw PostgresRefusals.notReplicated(start.key());
+            }
+        }
+    }
+
+    /**
+     * Verifies that the transaction has sent no notification. A notification assigns no transaction id, and a commit
+     * would deliver it before the decision. PREPARE rejects a transaction that has notified. One that has only read is
+     * rolled back after this trial, which has no effect.
+     */
+    void proveSilent(Connection connection, Duration timeLeft, OpenBranch.Voting voting) throws SQLException {
+        Gid gid = new Gid(start.owner(), start.key(), timeLeft);
+        try (Statement statement = connection.createStatement()) {
+            voting.prepare(gid, () -> execute(statement, role() + "prepare transaction '" + gid.format() + "'"));
+        }
+        prepared.rollBack(gid.format(), null);
+        voting.trialEnded(gid);
+    }
+
+    private static void execute(Statement statement, String sql) throws SQLException {
+        try {
+            statement.execute(sql);
+        } catch (SQLException e) {
+            throw PostgresStates.OUT_OF_MEMORY.equals(SqlStates.of(e)) ? new NoSlotException(e) : e;
+        }
+    }
+
+    /** Returns the SQL that switches back to the role of phase two. */
+    private String role() throws SQLException {
+        return roles.roleFor(driver.login()).sql(driver.setting("session_authorization"));
+    }
+}

@@ -1,0 +1,94 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The few properties of an SQL text that the server would reveal only when it is too late. Whether a statement writes
+ * is not decided here, but by the server.
+ *
+ * @param endsTransaction the command in the text that begins or ends a transaction; null if there is none
+ * @param mentionsNotify whether NOTIFY or LISTEN occurs at all, even as a column name
+ * @param mentionsLockTimeout whether the text may set the application's own lock timeout
+ * @param goesBack whether it may roll back to a savepoint
+ * @param setsSession whether it may set session state that outlives the transaction
+ * @param seemsToRead whether it most likely writes nothing and locks no row; a function that it calls still may
+ */
+record PostgresTraits(
+        @Nullable String endsTransaction,
+        boolean mentionsNotify,
+        boolean mentionsLockTimeout,
+        boolean goesBack,
+        boolean setsSession,
+        boolean seemsToRead)
+        implements SqlTraits {
+
+    private static final PostgresTraits PLAIN = new PostgresTraits(null, false, false, false, false, false);
+    private static final PostgresTraits PLAIN_QUERY = new PostgresTraits(null, false, false, false, false, true);
+
+    private static final Pattern QUERY =
+            Pattern.compile("\\s*(?:select|with|values|table)\\b", Pattern.CASE_INSENSITIVE);
+    private static final Pattern WRITES =
+            Pattern.compile("\\b(?:insert|update|delete|merge|share|into|nextval|setval)\\b", Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern SUSPICIOUS = Pattern.compile(
+            "\\b(?:commit|rollback|abort|end|begin|start|prepare|set|reset|discard)\\b|notify|listen|lock_timeout",
+            Pattern.CASE_INSENSITIVE);
+    private static final Pattern NOTIFY = Pattern.compile("\\b(?:notify|listen|unlisten)\\b|pg_notify\\b");
+    private static final Pattern COMMAND = Pattern.compile(
+            "(?:\\s|--[^\\n]*(?:\\n|$)|/\\*.*?\\*/)*"
+                    + "(commit|abort|end|begin|start\\s+transaction|prepare\\s+transaction"
+                    + "|rollback(?!\\s+(?:(?:work|transaction)\\s+)?to\\b))\\b",
+            Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    private static final Pattern GOES_BACK = Pattern.compile("\\brollback\\s+((work|transaction)\\s+)?to\\b");
+    private static final Pattern SETS_SESSION =
+            Pattern.compile("(^|;)\\s*(set\\s+(?!local\\b|transaction\\b|constraints\\b)|reset\\s|discard\\s)");
+
+    private static final Pattern READ_WRITE =
+            Pattern.compile("\\bread\\s+write\\b|transaction_read_only", Pattern.CASE_INSENSITIVE);
+
+    /** Whether the SQL may switch off the read-only mode in which it is meant to run. */
+    static boolean mayEndReadOnly(String sql) {
+        return READ_WRITE.matcher(sql).find();
+    }
+
+    /** Whether the SQL may make a read-only transaction writable, or end it and write in the next one. */
+    static boolean mayLeaveReadOnlyTransaction(String sql) {
+        return SUSPICIOUS.matcher(sql).find() && (mayEndReadOnly(sql) || command(sql) != null);
+    }
+
+    static PostgresTraits read(String sql) {
+        boolean seemsToRead =
+                QUERY.matcher(sql).lookingAt() && !WRITES.matcher(sql).find();
+        if (!SUSPICIOUS.matcher(sql).find()) {
+            return seemsToRead ? PLAIN_QUERY : PLAIN;
+        }
+        String lower = sql.toLowerCase(Locale.ROOT);
+        return new PostgresTraits(
+                command(sql),
+                NOTIFY.matcher(lower).find(),
+                lower.contains("lock_timeout"),
+                GOES_BACK.matcher(lower).find(),
+                SETS_SESSION.matcher(lower).find(),
+                seemsToRead);
+    }
+
+    /** Returns a copy for a text that has turned out to write. */
+    PostgresTraits writing() {
+        return new PostgresTraits(endsTransaction, mentionsNotify, mentionsLockTimeout, goesBack, setsSession, false);
+    }
+
+    private static @Nullable String command(String sql) {
+        for (String statement : PostgresDriver.statements(sql)) {
+            Matcher command = COMMAND.matcher(statement);
+            if (command.lookingAt()) {
+                return command.group(1).toUpperCase(Locale.ROOT);
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,143 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.InDoubtBranch;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore.Found;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.StatementCallback;
+
+/**
+ * Lists and finishes this participant's prepared transactions in one database. Lists include those of every role,
+ * because a transaction that this service may not finish still exists. Those of other participants are never returned
+ * or changed.
+ */
+final class PreparedTransactions {
+
+    private static final Logger LOG = LoggerFactory.getLogger(PreparedTransactions.class);
+    private static final int MAX_WARNED = 1_000;
+    private static final Duration KEPT = Duration.ofDays(1);
+
+    private static final String COLUMNS = "select p.gid, coalesce(p.owner::text, 'that was dropped') as owner,"
+            + " current_user::text as self, coalesce(p.owner = current_user or me.rolsuper, false) as ours,"
+            + " coalesce((select pg_catalog.pg_has_role(current_user, r.oid, 'MEMBER')"
+            + " from pg_catalog.pg_roles r where r.rolname = p.owner), false) as ours_as_member,"
+            + " extract(epoch from clock_timestamp() - p.prepared) * 1000 as age"
+            + " from pg_catalog.pg_prepared_xacts p"
+            + " join pg_catalog.pg_roles me on me.rolname = current_user"
+            + " where p.database = current_database() and starts_with(p.gid, ?) order by p.prepared";
+
+    private final JdbcTemplate jdbc;
+    private final ExpiringCache<String, Boolean> warned;
+
+    /** {@code nanos} is a monotonic clock, used to repeat the warning about an unfinishable branch after a day. */
+    PreparedTransactions(DataSource phaseTwo, LongSupplier nanos) {
+        this.warned = new ExpiringCache<>(MAX_WARNED, KEPT, nanos);
+        this.jdbc = new JdbcTemplate(phaseTwo);
+    }
+
+    private static Found found(ResultSet row) throws SQLException {
+        return new Found(
+                row.getString("gid"),
+                row.getString("owner"),
+                row.getString("self"),
+                row.getBoolean("ours"),
+                row.getBoolean("ours_as_member"));
+    }
+
+    Optional<Found> find(Gid.Owner owner, BranchKey key) {
+        return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.prefix(owner, key)).stream()
+                .findFirst();
+    }
+
+    boolean isPrepared(String gid) {
+        return jdbc.query(COLUMNS, (row, number) -> found(row), gid).stream()
+                .anyMatch(found -> found.gid().equals(gid));
+    }
+
+    List<InDoubtBranch> all(Gid.Owner owner) {
+        return jdbc.query(COLUMNS, (row, number) -> read(owner, row), Gid.prefix(owner)).stream()
+                .flatMap(Optional::stream)
+                .toList();
+    }
+
+    /** Returns this participant's prepared transactions that this service may not finish, oldest first. */
+    List<Found> foreign(Gid.Owner owner) {
+        return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.prefix(owner)).stream()
+                .filter(found ->
+                        found.isForeign() && Gid.parse(owner, found.gid()).isPresent())
+                .toList();
+    }
+
+    private Optional<InDoubtBranch> read(Gid.Owner owner, ResultSet row) throws SQLException {
+        Found found = found(row);
+        Duration age = Duration.ofMillis(atLeastZero(row.getLong("age")));
+        Optional<Gid> ours = Gid.parse(owner, found.gid());
+        if (ours.isPresent() && found.isForeign()) {
+            warnOnce(found);
+        }
+        return ours.map(gid -> new InDoubtBranch(gid.key(), age, gid.timeout()));
+    }
+
+    private void warnOnce(Found found) {
+        if (warned.putIfNew(found.gid(), true)) {
+            LOG.warn(
+                    "This service's role is not allowed to finish a prepared"
+                            + " branch, gid={}, owner={}, self={}, remedy={}",
+                    found.gid(),
+                    found.owner(),
+                    found.self(),
+                    "GRANT " + found.owner() + " TO " + found.self());
+        }
+    }
+
+    /** A clock that was set back must not make an age negative. */
+    private static long atLeastZero(long millis) {
+        return Math.max(0, millis);
+    }
+
+    /**
+     * Needs a connection in auto-commit mode, which those of phase two are.
+     *
+     * @return false if the wait for synchronous standbys may have been canceled
+     */
+    boolean commit(String gid, @Nullable String role) {
+        return execute("commit prepared '" + gid + "'", role);
+    }
+
+    void rollBack(String gid, @Nullable String role) {
+        execute("rollback prepared '" + gid + "'", role);
+    }
+
+    private boolean execute(String sql, @Nullable String role) {
+        return Boolean.TRUE.equals(jdbc.execute((StatementCallback<Boolean>)
+                statement -> role == null ? execute(statement, sql) : executeAs(statement, role, sql)));
+    }
+
+    private static boolean execute(Statement statement, String sql) throws SQLException {
+        statement.execute(sql);
+        return !ReplicationBarrier.mayHaveBeenCanceled(statement);
+    }
+
+    private static boolean executeAs(Statement statement, String role, String sql) throws SQLException {
+        statement.execute("select set_config('concordat.former_role', current_setting('role'), false)");
+        statement.execute("set role " + PrepareRole.quoted(role));
+        try {
+            return execute(statement, sql);
+        } finally {
+            statement.execute("select set_config('role', current_setting('concordat.former_role'), false)");
+        }
+    }
+}

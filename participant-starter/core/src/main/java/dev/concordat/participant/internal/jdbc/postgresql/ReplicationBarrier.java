@@ -1,0 +1,78 @@
+package dev.concordat.participant.internal.jdbc.postgresql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.sql.DataSource;
+import org.springframework.jdbc.core.ConnectionCallback;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * Waits until the synchronous standbys have everything that is visible on the primary. PostgreSQL lists a prepared
+ * transaction before they have it, and shows a commit whose wait was canceled or ended by a restart. The barrier commits a
+ * transaction that has written WAL, and WAL is replicated in order. It leaves no row. Thread-safe.
+ */
+final class ReplicationBarrier {
+
+    private static final int TIMEOUT_SECONDS = 2;
+    private static final String WARNING_CLASS = "01";
+    private static final String STANDBYS = "select pg_catalog.current_setting('synchronous_standby_names')";
+
+    private final JdbcTemplate jdbc;
+    private final FenceLocation fence;
+
+    ReplicationBarrier(DataSource phaseTwo, FenceLocation fence) {
+        this.jdbc = new JdbcTemplate(phaseTwo);
+        this.fence = fence;
+    }
+
+    /** False if the standbys did not confirm in time; true without a write if the server has no synchronous standby. */
+    boolean await(Gid.Owner owner) {
+        if (jdbc.query(STANDBYS, (row, number) -> row.getString(1)).stream().allMatch(String::isBlank)) {
+            return true;
+        }
+        String sql = "savepoint concordat_barrier; " + fence.get().insertWork(owner, unusedKey())
+                + "; rollback to savepoint concordat_barrier; commit";
+        return Boolean.TRUE.equals(jdbc.execute((ConnectionCallback<Boolean>) connection -> commit(connection, sql)));
+    }
+
+    private static BranchKey unusedKey() {
+        byte[] random = new byte[TransactionId.RANDOM_BYTES];
+        ThreadLocalRandom.current().nextBytes(random);
+        return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId("barrier"));
+    }
+
+    private static boolean commit(Connection connection, String sql) throws SQLException {
+        connection.setAutoCommit(false);
+        try (Statement statement = connection.createStatement()) {
+            statement.setQueryTimeout(TIMEOUT_SECONDS);
+            // The warning of a canceled wait must reach the driver.
+            statement.execute("set local client_min_messages = warning; " + sql);
+            return !mayHaveBeenCanceled(statement);
+        } finally {
+            if (!connection.isClosed()) {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }
+        }
+    }
+
+    /**
+     * Whether the statement's wait for a standby may have been canceled. PostgreSQL then reports success with a warning that
+     * has no SQLSTATE of its own and a translated text, so every warning counts.
+     */
+    static boolean mayHaveBeenCanceled(Statement statement) throws SQLException {
+        for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+            if (String.valueOf(warning.getSQLState()).startsWith(WARNING_CLASS)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,333 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyBoolean;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.never;
+import static org.mockito.Mockito.verify;
+import static org.mockito.Mockito.when;
+
+import dev.concordat.participant.BranchAnswer;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.BranchEvidence;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.testapp.ScriptedDatabase;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.dao.DataAccessException;
+
+/** Tests how the resource interprets the server's responses about a branch. */
+@ExtendWith(OutputCaptureExtension.class)
+class JdbcResourceTest {
+
+    private static final BranchKey KEY = new BranchKey(TransactionId.of(1, new byte[10]), new BranchId("1"));
+    private static final Gid GID = new Gid(Bench.OWNER, KEY, Duration.ofSeconds(30));
+    private static final String PREPARED = "pg_prepared_xacts p";
+    private static final String COMMIT = "commit prepared '" + GID.format() + "'";
+    private static final String ROLLBACK = "rollback prepared '" + GID.format() + "'";
+
+    private final ScriptedDatabase server = new ScriptedDatabase("app");
+    private final FenceJournal journal = mock();
+    private final DeferredCallbacks callbacks = mock();
+    private final SlotGate slots = mock();
+    private final HeldTransactions held = mock();
+    private final JdbcResource resource = new JdbcResource(server, Bench.OWNER, journal, callbacks, held, slots);
+
+    @BeforeEach
+    void nothingIsInTheFence() {
+        when(journal.find(any())).thenReturn(Optional.empty());
+        when(held.instance()).thenReturn("i-1");
+    }
+
+    private void isPrepared(String owner, boolean ours, boolean asMember) {
+        server.answers(PREPARED, "gid,owner,self,ours,ours_as_member,age", new Object[] {
+            GID.format(), owner, "app", ours, asMember, 5_000L
+        });
+    }
+
+    @Test
+    void commitFinishesThePreparedBranchAndReleasesCallbacksAndSlot() {
+        isPrepared("app", true, true);
+        server.once();
+        when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
+        DatabaseIdentity here = new DatabaseIdentity("server", 1);
+        resource.branches().server().reached(here);
+
+        assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
+
+        assertThat(server.sent()).contains(COMMIT);
+        verify(callbacks).fire(KEY, true);
+        verify(held).fire(KEY, true);
+        verify(slots).ended(here, GID.format(), true);
+    }
+
+    @Test
+    void abortRollsBackThePreparedBranchAndNotifiesCallbacks() {
+        isPrepared("app", true, true);
+        server.once();
+        when(journal.find(KEY)).thenReturn(Optional.empty()).thenReturn(Optional.of(FenceKind.TOMBSTONE));
+        when(journal.leaveTombstone(KEY)).thenReturn(true);
+
+        assertThat(resource.carryOut(Order.ABORT, KEY).result()).isEqualTo(AbortResult.DONE);
+
+        assertThat(server.sent()).contains(ROLLBACK);
+        verify(callbacks).fire(KEY, false);
+        verify(held).fire(KEY, false);
+    }
+
+    @Test
+    void locallyPreparedBranchNeedsNoLookup() {
+        resource.branches().remember(GID);
+
+        resource.carryOut(Order.COMMIT, KEY);
+
+        assertThat(server.sent()).containsExactly(COMMIT);
+        assertThat(resource.remembers(KEY)).isFalse();
+    }
+
+    @Test
+    void branchOfAGrantedRoleIsFinishedAsThatRole() {
+        isPrepared("the owner", false, true);
+
+        resource.carryOut(Order.COMMIT, KEY);
+
+        assertThat(server.sent()).containsSubsequence("set role \"the owner\"", COMMIT);
+        assertThat(server.sent().get(server.sent().indexOf(COMMIT) + 1)).contains("concordat.former_role");
+    }
+
+    @Test
+    void branchOfAForeignRoleIsReportedAsNotDone() {
+        isPrepared("stranger", false, false);
+
+        assertThat(resource.carryOut(Order.COMMIT, KEY).detail()).contains("stranger");
+
+        assertThat(server.sent()).doesNotContain(COMMIT);
+        assertThat(resource.unfinishable()).singleElement().asString().endsWith("GRANT stranger TO app");
+    }
+
+    @Test
+    void alreadyCommittedBranchIsDone() {
+        when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
+
+        assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
+        assertThat(resource.branches().isAborted(KEY)).isFalse();
+    }
+
+    @Test
+    void branchWithATombstoneIsAborted() {
+        when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.TOMBSTONE));
+
+        assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.HAZARD);
+        assertThat(resource.branches().isAborted(KEY)).isTrue();
+    }
+
+    @Test
+    void branchBeingFinishedElsewhereIsRetried() {
+        isPrepared("app", true, true);
+        server.fails("commit prepared", "55000");
+
+        assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.RETRY);
+    }
+
+    @Test
+    void branchFinishedElsewhereIsLookedUpInTheFence() {
+        resource.branches().remember(GID);
+        server.fails("commit prepared", "42704");
+        when(journal.find(KEY)).thenReturn(Optional.of(FenceKind.WORK));
+
+        assertThat(resource.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.DONE);
+    }
+
+    private void callbacksWait() {
+        resource.branches().remember(GID);
+        when(callbacks.mayWait()).thenReturn(true);
+        when(callbacks.waitFor(KEY)).thenReturn(true);
+    }
+
+    @Test
+    void callbacksReceiveACommitDeliveredToAnotherInstance() {
+        callbacksWait();
+        when(journal.findAll(List.of(KEY))).thenReturn(Map.of(KEY, FenceKind.WORK));
+
+        resource.hearOfOutcomes(Set.of(GID.format()));
+        verify(journal, never()).findAll(any());
+        resource.hearOfOutcomes(Set.of());
+
+        verify(callbacks).fire(KEY, true);
+        assertThat(resource.remembers(KEY)).isFalse();
+    }
+
+    @Test
+    void branchWithoutAFenceRowHasNoOutcomeAndIsCheckedAgain() {
+        callbacksWait();
+        when(journal.findAll(List.of(KEY))).thenReturn(Map.of()).thenReturn(Map.of(KEY, FenceKind.TOMBSTONE));
+
+        resource.hearOfOutcomes(Set.of());
+        verify(callbacks, never()).fire(any(), anyBoolean());
+        resource.hearOfOutcomes(Set.of());
+
+        verify(callbacks).fire(KEY, false);
+    }
+
+    @Test
+    void queriesNoOutcomesWithoutWaitingCallbacks() {
+        resource.branches().remember(GID);
+
+        resource.hearOfOutcomes(Set.of());
+        when(callbacks.mayWait()).thenReturn(true);
+        resource.hearOfOutcomes(Set.of());
+
+        verify(journal, never()).findAll(any());
+    }
+
+    /** The order is retried, possibly at another instance. */
+    @Test
+    void callbacksReceiveTheOutcomeEvenIfFinishingFailedHere() {
+        callbacksWait();
+        server.fails("commit prepared", "53100");
+        assertThatThrownBy(() -> resource.carryOut(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
+        when(journal.findAll(List.of(KEY))).thenReturn(Map.of(KEY, FenceKind.WORK));
+
+        resource.hearOfOutcomes(Set.of());
+
+        verify(callbacks).fire(KEY, true);
+    }
+
+    @Test
+    void otherFailuresArePropagated() {
+        resource.branches().remember(GID);
+        server.fails("commit prepared", "53100");
+
+        assertThatThrownBy(() -> resource.carryOut(Order.COMMIT, KEY)).isInstanceOf(DataAccessException.class);
+    }
+
+    /**
+     * All instances of a service see the branch, but only the one that prepared it knows how long its decisions take.
+     */
+    @Test
+    void branchPreparedByAnotherInstanceKeepsTheUsualTimeout() {
+        isPrepared("app", true, true);
+
+        assertThat(resource.inDoubt(usually -> Duration.ofSeconds(1)).get(0).timeout())
+                .isEqualTo(Duration.ofSeconds(30));
+        resource.branches().remember(GID);
+        assertThat(resource.inDoubt(usually -> Duration.ofSeconds(1)).get(0).timeout())
+                .isEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void listsOwnInDoubtBranchesWithTheServersAge() {
+        isPrepared("app", true, true);
+
+        assertThat(resource.inDoubt()).singleElement().satisfies(branch -> {
+            assertThat(branch.branch()).isEqualTo(KEY);
+            assertThat(branch.age()).isEqualTo(Duration.ofSeconds(5));
+            assertThat(branch.timeout()).isEqualTo(Duration.ofSeconds(30));
+        });
+        assertThat(resource.unfinishable()).isEmpty();
+        assertThat(resource.branches().isPrepared(GID)).isTrue();
+        assertThat(resource.branches().isPrepared(new Gid(Bench.OWNER, KEY, Duration.ZERO)))
+                .as("another name that begins alike")
+                .isFalse();
+        assertThat(resource.ownerOf(KEY)).contains("app");
+    }
+
+    @Test
+    void anotherInstanceIsKnownByTheNameOfItsSession() {
+        String mark = "held " + KEY.transaction() + " ";
+        server.answers(
+                "pg_stat_activity", "application_name", new Object[] {mark + "i-1"}, new Object[] {mark + "i-2"});
+
+        assertThat(resource.holderElsewhere(KEY.transaction())).contains("i-2");
+    }
+
+    @Test
+    void overlapWithABranchOfTheSameTransactionNamesTheTable() {
+        BranchKey later = new BranchKey(KEY.transaction(), new BranchId("2"));
+        server.answers("with locks as materialized", "gid,tables", new Object[] {GID.format(), "account"});
+        assertThat(resource.branches().overlap(later, 7))
+                .as("none of its transaction was prepared here")
+                .isEmpty();
+        assertThat(server.sent()).isEmpty();
+        resource.branches().remember(GID);
+
+        assertThat(resource.branches().overlap(later, 7))
+                .get()
+                .asString()
+                .startsWith("branch 2 has used account, in which branch 1 of the same transaction");
+    }
+
+    @Test
+    void unfinishableBranchIsWarnedAboutOnce(CapturedOutput output) {
+        isPrepared("stranger", false, false);
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(resource.inDoubt()).hasSize(1);
+        }
+
+        assertThat(output.getAll().lines().filter(line -> line.contains("is not allowed to finish a prepared branch")))
+                .hasSize(1);
+    }
+
+    @Test
+    void heldBranchCastsItsOwnVote() {
+        when(held.vote(KEY)).thenReturn(Optional.of(new BranchAnswer(Vote.PREPARED, null)));
+
+        assertThat(resource.carryOut(Order.PREPARE, KEY).result()).isEqualTo(Vote.PREPARED);
+
+        assertThat(server.sent()).isEmpty();
+        verify(held, never()).decided(any(), any());
+    }
+
+    @Test
+    void decidedBranchIsNoLongerHeld() {
+        resource.carryOut(Order.COMMIT, KEY);
+        verify(held).decided(KEY, "another execution of it has voted");
+
+        resource.carryOut(Order.ABORT, KEY);
+
+        verify(held).decided(KEY, "it is aborted");
+        verify(held, never()).vote(any());
+    }
+
+    @Test
+    void lookupReportsWhetherABranchIsPreparedAndByWhichRole() {
+        assertThat(resource.look(KEY)).isInstanceOf(BranchEvidence.Nothing.class);
+        isPrepared("app", true, true);
+        assertThat(resource.look(KEY)).isInstanceOf(BranchEvidence.Prepared.class);
+
+        isPrepared("stranger", false, false);
+
+        assertThat(resource.look(KEY)).isEqualTo(new BranchEvidence.Foreign("stranger", "app"));
+    }
+
+    @Test
+    void branchOfAnotherTransactionIsNotAnOverlap() {
+        resource.branches().remember(GID);
+
+        assertThat(resource.branches().overlap(new BranchKey(TransactionId.of(2, new byte[10]), new BranchId("1")), 7))
+                .isEmpty();
+
+        assertThat(server.sent()).isEmpty();
+    }
+}
