@@ -70,6 +70,9 @@ class ArchitectureTest {
             "spi.PreparedBranch",
             "spi.RollbackOutcome",
             "spi.VoteOutcome",
+            "tcc.TccBranch",
+            "tcc.TccCompletedEvent",
+            "tcc.TccContext",
             "threads.BranchScopePropagator");
 
     private static final String INTERNAL = BASE + ".internal.";

@@ -1,5 +1,12 @@
 package dev.concordat.verification.resources;
 
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import dev.concordat.verification.support.Database;
@@ -50,6 +57,32 @@ final class Applications {
                 .run(Deployment.arguments(settings).toArray(String[]::new));
     }
 
-    @EnableAutoConfiguration
-    static class Base {}
+    /** Returns the body of a GET at the shared coordinator. */
+static String get(String path) {
+ try (InputStream body = Site.shared().coordinator().resolve(path).toURL().openStream()) {
+  return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+ } catch (IOException e) {
+  throw new UncheckedIOException(e);
+ }
+}
+
+/** Runs a command of the coordinator's jar against the shared coordinator, and returns its output on one line. */
+static String command(String... arguments) throws IOException {
+ return command(Site.shared().coordinator(), Map.of(), arguments);
+}
+
+static String command(URI coordinator, Map<String, String> environment, String... arguments) throws IOException {
+ List<String> line = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow(), "-XX:TieredStopAtLevel=1", "-jar",
+   Site.coordinator("command", List.of(), coordinator).jar().toString()));
+ line.addAll(List.of(arguments));
+ line.add("--coordinator=" + coordinator);
+ ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+ builder.environment().putAll(environment);
+ try (InputStream output = builder.start().getInputStream()) {
+  return new String(output.readAllBytes(), StandardCharsets.UTF_8).replaceAll("\\s+", " ");
+ }
+}
+
+@EnableAutoConfiguration
+static class Base {}
 }

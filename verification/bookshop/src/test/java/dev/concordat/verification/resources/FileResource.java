@@ -105,15 +105,14 @@ class FileResource implements ParticipantResource {
     }
 
     private Path file(BranchKey branch, String suffix) {
-        return directory.resolve(branch.transaction() + "_" + branch.branch() + suffix);
+        return directory.resolve(branch.toString().replace('/', '+') + suffix);
     }
 
     private List<BranchKey> branches() {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()))
                     .filter(name -> name.endsWith(WORK))
-                    .map(name -> name.replace(WORK, "").split("_", -1))
-                    .map(parts -> new BranchKey(TransactionId.parse(parts[0]), new BranchId(parts[1])))
+                    .map(name -> BranchKey.parse(name.replace(WORK, "").replace('+', '/')))
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -15,18 +15,33 @@ public final class ExemptWrites {
         return ACTIVE.get() != null;
     }
 
-    /** Runs the work outside the current global transaction, if any, with its writes exempt. */
-    public static <T extends @Nullable Object> T call(Supplier<T> work) {
+    /** Suspends the current global transaction, if any, and exempts the thread's writes until the result is closed. */
+    public static Exemption begin() {
         boolean outermost = !areActive();
         ACTIVE.set(true);
         BranchScope.Binding unbound = BranchScope.bindNone();
-        try {
-            return work.get();
-        } finally {
+        return () -> {
             unbound.close();
             if (outermost) {
                 ACTIVE.remove();
             }
+        };
+    }
+
+    /** Runs the work between {@link #begin} and its end. */
+    public static <T extends @Nullable Object> T call(Supplier<T> work) {
+        Exemption exemption = begin();
+        try {
+            return work.get();
+        } finally {
+            exemption.close();
         }
+    }
+
+    /** Ends the exemption when closed. Close it on the thread that created it. */
+    @FunctionalInterface
+    public interface Exemption extends AutoCloseable {
+        @Override
+        void close();
     }
 }

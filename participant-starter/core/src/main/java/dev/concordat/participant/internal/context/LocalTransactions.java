@@ -44,6 +44,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private final LocalTransactions manager;
         private final TransactionExecution execution;
         private final @Nullable BranchScope scope;
+        private final boolean tccTry = TccCalls.isBeginningTry();
         private final boolean independent;
         private final int standingBefore;
         private boolean ending;
@@ -53,7 +54,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
             this.manager = manager;
             this.execution = execution;
             this.scope = scope;
-            this.independent = stack().stream().anyMatch(this::isSuspended)
+            this.independent = tccTry
+                    || stack().stream().anyMatch(this::isSuspended)
                     || (RequiresNew.isAskedIn(scope) && !isPartOfWhatIsThere())
                     || (scope != null && manager.independentPackages.begins(execution.getTransactionName()));
             this.standingBefore = scope == null ? 0 : scope.book().standing();
@@ -89,6 +91,11 @@ public final class LocalTransactions implements TransactionExecutionListener {
          */
         public boolean isIndependent() {
             return independent;
+        }
+
+        /** Whether it is the try of a TCC branch, which commits immediately although it belongs to the global transaction. */
+        public boolean isTccTry() {
+            return tccTry;
         }
 
         /** Whether it has not ended yet. */

@@ -22,6 +22,19 @@ public enum ParticipantMetric implements MeterDocumentation {
             "concordat.prepared.oldest.age",
             "Age of the oldest prepared branch in this service's database; 0 if there is none",
             "seconds"),
+    TCC_OPEN("concordat.tcc.open", "TCC branches of this service that are neither confirmed nor cancelled", null),
+    TCC_FAILING("concordat.tcc.failing", "Open TCC branches of this service whose confirm or cancel has failed", null),
+    TCC_FAILURES("concordat.tcc.handler.failures", "Failed attempts to confirm or cancel a TCC branch", null) {
+        @Override
+        public Meter.Type getType() {
+            return Meter.Type.COUNTER;
+        }
+
+        @Override
+        public KeyName[] getKeyNames() {
+            return new KeyName[] {() -> "name", () -> "handler", () -> "exception"};
+        }
+    },
     INCOMPLETE_COMMITS(
             "concordat.commits.incomplete",
             "Committed transactions whose method returned before this participant had confirmed the commit",

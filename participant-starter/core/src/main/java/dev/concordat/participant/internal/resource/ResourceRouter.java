@@ -17,6 +17,7 @@ import dev.concordat.protocol.CommitResult;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -34,6 +35,7 @@ public final class ResourceRouter implements BranchResource {
 
     private final ResourceRegistry resources;
     private final Supplier<List<OutcomeListener>> listeners;
+    private final Map<String, BoundedScan> scans = new ConcurrentHashMap<>();
     private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
 
     public ResourceRouter(ResourceRegistry resources, Supplier<List<OutcomeListener>> listeners) {
@@ -124,7 +126,11 @@ public final class ResourceRouter implements BranchResource {
         int failures = 0;
         for (ParticipantResource resource : all) {
             try {
-                found.addAll(resource.inDoubt());
+                found.addAll(
+                        resource instanceof DefaultResource
+                                ? resource.inDoubt()
+                                : scans.computeIfAbsent(resource.name(), name -> new BoundedScan(resource))
+                                        .inDoubt());
                 unreachable.remove(resource.name());
             } catch (RuntimeException e) {
                 if (++failures == all.size()) {

@@ -1,0 +1,19 @@
+-- The records of TCC branches. A row is open while it is 'trying' or 'tried', and is then the only proof that a confirm or
+-- cancel is due: never change or delete it. A closed row rejects late tries until its row in concordat_fence is purged.
+create table if not exists concordat_tcc (
+    transaction_id char(26)     not null,
+    branch         varchar(32)  not null,
+    participant    varchar(63)  not null,
+    coordinator    text         not null,
+    name           varchar(100) not null,
+    state          varchar(16)  not null,
+    arguments      text,
+    result         text,
+    timeout_ms     bigint       not null,
+    failures       integer      not null default 0,
+    last_error     text,
+    created_at     timestamptz  not null default now(),
+    primary key (transaction_id, branch, participant)
+);
+
+create index if not exists concordat_tcc_open on concordat_tcc (participant) where state in ('trying', 'tried');

@@ -1,0 +1,78 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.internal.tcc.TccMeters;
+import dev.concordat.participant.internal.tcc.TccMethods;
+import dev.concordat.participant.internal.tcc.TccPostProcessor;
+import dev.concordat.participant.internal.tcc.TccRuntime;
+import dev.concordat.participant.internal.tcc.TccSchema;
+import dev.concordat.participant.spi.Enlister;
+import io.micrometer.core.instrument.MeterRegistry;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Configures {@code @TccBranch}. It also applies with {@code concordat.enabled=false}, where confirm must still follow each try.
+ */
+@Configuration(proxyBeanMethods = false)
+@Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+class TccConfiguration {
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static TccMethods concordatTccMethods(ConfigurableListableBeanFactory beans) {
+        return new TccMethods(beans);
+    }
+
+    @Bean
+    static TccPostProcessor concordatTccPostProcessor(TccMethods methods, ObjectProvider<TccRuntime> runtime) {
+        return new TccPostProcessor(methods, SingletonSupplier.of(runtime::getObject)::obtain);
+    }
+
+    @Bean
+    TccRuntime concordatTccRuntime(ApplicationContext context, TccMethods methods) {
+        return new TccRuntime(context, methods, () -> participation(context));
+    }
+
+    private static TccRuntime.@Nullable Participation participation(ApplicationContext context) {
+        if (context.getBeanProvider(DataSourceExamination.class).getIfAvailable() == null) {
+            return null;
+        }
+        boolean creates =
+                context.getBean(ConcordatProperties.class).participant().initializesSchema()
+                        == DatabaseInitializationMode.ALWAYS;
+        return new TccRuntime.Participation(
+                context.getBean(Enlister.class),
+                context.getBean(ResourceRegistry.class)::add,
+                new TccSchema(
+                        context.getBean(Identity.class).owner(),
+                        creates,
+                        context.getBean(DataSourceExamination.class)::afterSingletonsInstantiated),
+                context.getBean(DeferredCallbacks.class),
+                context.getBean(FenceProperties.class).retention().orElse(null));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(MeterRegistry.class)
+    @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
+    static class MeterConfiguration {
+
+        @Bean
+        TccMeters concordatTccMeters(TccRuntime runtime) {
+            return new TccMeters(runtime);
+        }
+    }
+}

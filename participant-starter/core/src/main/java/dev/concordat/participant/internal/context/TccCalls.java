@@ -1,0 +1,56 @@
+package dev.concordat.participant.internal.context;
+
+import dev.concordat.participant.branch.BranchKey;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Records on the thread which TCC branch's method is running, and whether the next local transaction is its try. */
+public final class TccCalls {
+
+    private static final ThreadLocal<@Nullable BranchKey> RUNNING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Boolean> BEGINNING = new ThreadLocal<>();
+
+    private TccCalls() {}
+
+    /** Work that may throw whatever the application's method throws. */
+    @FunctionalInterface
+    public interface Call {
+        @Nullable
+        Object run() throws Throwable;
+    }
+
+    /** Returns the branch whose try, confirm or cancel method is running. */
+    public static Optional<BranchKey> current() {
+        return Optional.ofNullable(RUNNING.get());
+    }
+
+    /** Runs a method of the branch. */
+    public static @Nullable Object run(BranchKey branch, Call method) throws Throwable {
+        BranchKey outer = RUNNING.get();
+        RUNNING.set(branch);
+        try {
+            return method.run();
+        } finally {
+            if (outer == null) {
+                RUNNING.remove();
+            } else {
+                RUNNING.set(outer);
+            }
+        }
+    }
+
+    /** Marks the local transaction that {@code begin} starts as a try, which commits instead of preparing. */
+    public static <T> T beginTry(Supplier<T> begin) {
+        BEGINNING.set(true);
+        try {
+            return begin.get();
+        } finally {
+            BEGINNING.remove();
+        }
+    }
+
+    static boolean isBeginningTry() {
+        return BEGINNING.get() != null;
+    }
+}

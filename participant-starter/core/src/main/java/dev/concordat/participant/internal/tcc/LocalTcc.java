@@ -1,0 +1,66 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.context.TccCalls;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
+import java.lang.reflect.Method;
+import java.security.SecureRandom;
+import java.util.Objects;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+
+/** Runs a try outside any global transaction. Its success is the decision, so confirm follows in the same local transaction. */
+final class LocalTcc {
+
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private LocalTcc() {}
+
+    static @Nullable Object run(TccMethod method, PlatformTransactionManager manager, MethodInvocation call)
+            throws Throwable {
+        byte[] random = new byte[TransactionId.RANDOM_BYTES];
+        RANDOM.nextBytes(random);
+        BranchKey key =
+                new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId("local"), null);
+        Object bean = Objects.requireNonNull(call.getThis());
+        DefaultTransactionDefinition definition = new DefaultTransactionDefinition(method.attribute());
+        definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRED);
+        definition.setReadOnly(false);
+        try {
+            return TccDatabase.<@Nullable Object, Throwable>complete(
+                    manager, manager.getTransaction(definition), status -> {
+                        Object result = TccCalls.run(key, call::proceed);
+                        Method confirm = method.confirm();
+                        if (confirm != null) {
+                            method.invoke(bean, confirm, key, call.getArguments(), result);
+                        }
+                        return result;
+                    });
+        } catch (Throwable e) {
+            if (method.external()) {
+                cancel(method, manager, call, key, e);
+            }
+            throw e;
+        }
+    }
+
+    private static void cancel(
+            TccMethod method,
+            PlatformTransactionManager manager,
+            MethodInvocation call,
+            BranchKey key,
+            Throwable cause) {
+        try {
+            TccDatabase.complete(manager, manager.getTransaction(TccDatabase.NEW), status -> {
+                method.invoke(Objects.requireNonNull(call.getThis()), method.cancel(), key, call.getArguments(), null);
+                return true;
+            });
+        } catch (Throwable failed) {
+            cause.addSuppressed(failed);
+        }
+    }
+}

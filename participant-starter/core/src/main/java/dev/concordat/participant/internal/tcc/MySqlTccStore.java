@@ -1,0 +1,75 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.protocol.TransactionId;
+import java.util.List;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.springframework.dao.DuplicateKeyException;
+
+/**
+ * The statements for MySQL and MariaDB. Reads are separate from writes, because InnoDB locks the rows and gaps that a writing
+ * statement reads, and a prepared branch may hold them.
+ */
+final class MySqlTccStore extends TccStore {
+
+    MySqlTccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
+        super(dataSource, owner, table, fence);
+    }
+
+    @Override
+    boolean insert(Enlistment enlistment, String name, State state, String arguments) {
+        BranchKey key = enlistment.branch();
+        try {
+            jdbc.update(
+                    "insert into " + table + " " + COLUMNS + " values (?, ?, ?, ?, ?, ?, ?, ?)",
+                    with(
+                            key,
+                            owner.clusterOf(key),
+                            name,
+                            state.text(),
+                            arguments,
+                            enlistment.timeLeft().toMillis()));
+        } catch (DuplicateKeyException exists) {
+            return false;
+        }
+        return enlistment
+                .call()
+                .map(call -> jdbc.queryForList(findTombstone(), with(call)).isEmpty())
+                .orElse(true);
+    }
+
+    @Override
+    Optional<Call> close(BranchKey key, State end) {
+        Optional<Call> call = jdbc.query(lockOpen(end), TccStore::call, with(key, owner.clusterOf(key))).stream()
+                .findFirst();
+        if (call.isPresent()) {
+            jdbc.update(closeRow(end), with(key));
+            insertFenceRow(key, end);
+        }
+        return call;
+    }
+
+    @Override
+    int purge(TransactionId before, int limit) {
+        List<Object[]> keys = jdbc.query(
+                findPurgeable(limit),
+                (row, number) -> new Object[] {row.getString(1), row.getString(2), row.getString(3)},
+                participant(),
+                before.value());
+        jdbc.batchUpdate("delete from " + table + " where " + KEY + " and not " + OPEN, keys);
+        return keys.size();
+    }
+
+    @Override
+    String ifAbsent() {
+        return "on duplicate key update branch = branch";
+    }
+
+    @Override
+    String age() {
+        return "timestampdiff(microsecond, created_at, utc_timestamp(6)) div 1000";
+    }
+}

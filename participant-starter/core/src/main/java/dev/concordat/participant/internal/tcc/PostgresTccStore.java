@@ -1,0 +1,69 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.protocol.TransactionId;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+
+/** The statements for PostgreSQL, which opens and closes a record in one round trip each. */
+final class PostgresTccStore extends TccStore {
+
+    PostgresTccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
+        super(dataSource, owner, table, fence);
+    }
+
+    @Override
+    boolean insert(Enlistment enlistment, String name, State state, String arguments) {
+        BranchKey key = enlistment.branch();
+        String sql = "insert into " + table + " " + COLUMNS + " select ?, ?, ?, ?, ?, ?, ?, ? where not exists ("
+                + findTombstone() + ") " + ifAbsent();
+        Object[] values = with(
+                key,
+                owner.clusterOf(key),
+                name,
+                state.text(),
+                arguments,
+                enlistment.timeLeft().toMillis());
+        return jdbc.update(sql, join(values, with(enlistment.call().orElse(key)))) == 1;
+    }
+
+    @Override
+    Optional<Call> close(BranchKey key, State end) {
+        String sql = "with opened as (" + lockOpen(end) + "), closed as (" + closeRow(end)
+                + " and exists (select from opened)),"
+                + " fenced as (insert into " + fence + " " + FENCE_COLUMNS + " select ?, ?, ?, ?, ? from opened "
+                + ifAbsent() + ")"
+                + " select * from opened";
+        String cluster = owner.clusterOf(key);
+        return jdbc
+                .query(sql, TccStore::call, join(with(key, cluster), with(key), with(key, cluster, end.fenceKind())))
+                .stream()
+                .findFirst();
+    }
+
+    @Override
+    int purge(TransactionId before, int limit) {
+        return jdbc.update(
+                "delete from " + table + " where (transaction_id, branch, participant) in (" + findPurgeable(limit)
+                        + ")",
+                participant(),
+                before.value());
+    }
+
+    @Override
+    String ifAbsent() {
+        return "on conflict do nothing";
+    }
+
+    @Override
+    String age() {
+        return "(extract(epoch from clock_timestamp() - created_at) * 1000)::bigint";
+    }
+
+    private static Object[] join(Object[]... parts) {
+        return Stream.of(parts).flatMap(Stream::of).toArray();
+    }
+}

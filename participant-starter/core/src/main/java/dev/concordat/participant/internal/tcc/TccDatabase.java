@@ -1,0 +1,103 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.internal.context.ExemptWrites;
+import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.context.TccCalls;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.function.SingletonSupplier;
+
+/** The transaction manager of some TCC methods, with the store in its database. Thread-safe. */
+final class TccDatabase {
+
+    static final TransactionDefinition NEW =
+            new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
+
+    private final PlatformTransactionManager manager;
+    private final DataSource dataSource;
+    private final SingletonSupplier<Optional<TccStore>> store;
+
+    TccDatabase(PlatformTransactionManager manager, DataSource dataSource, TccSchema schema) {
+        this.manager = manager;
+        this.dataSource = dataSource;
+        this.store = SingletonSupplier.of(() -> schema.open(dataSource));
+    }
+
+    /** Work in a local transaction. */
+    @FunctionalInterface
+    interface Work<T extends @Nullable Object, E extends Throwable> {
+        T run(TransactionStatus status) throws E;
+    }
+
+    /** Whether the database can store records. The first call that reaches the database creates the table. */
+    boolean isSupported() {
+        return store.obtain().isPresent();
+    }
+
+    TccStore store() {
+        return store.obtain().orElseThrow();
+    }
+
+    /** Runs work on the store in a new local transaction, outside any global one. */
+    <T extends @Nullable Object, E extends Throwable> T independently(TransactionDefinition definition, Work<T, E> work)
+            throws E {
+        ExemptWrites.Exemption exemption = ExemptWrites.begin();
+        try {
+            store();
+            return complete(manager, manager.getTransaction(definition), bound(work));
+        } finally {
+            exemption.close();
+        }
+    }
+
+    /** Runs a try in a new local transaction that commits immediately, while the thread stays in the global transaction. */
+    <T extends @Nullable Object, E extends Throwable> T asTry(TransactionDefinition definition, Work<T, E> work)
+            throws E {
+        return TccDatabase.<T, E>complete(
+                manager, TccCalls.beginTry(() -> manager.getTransaction(definition)), status -> {
+                    if (LocalTransactions.innermost()
+                            .filter(LocalTransactions.Begun::isTccTry)
+                            .isEmpty()) {
+                        throw new IllegalStateException(
+                                "The transaction manager " + manager.getClass().getName()
+                                        + " reports no events, so a TCC try would be prepared. Use one that extends AbstractPlatformTransactionManager");
+                    }
+                    return bound(work).run(status);
+                });
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> Work<T, E> bound(Work<T, E> work) {
+        return status -> {
+            if (!TransactionSynchronizationManager.hasResource(dataSource)) {
+                throw new IllegalStateException(
+                        "The transaction manager " + manager.getClass().getName()
+                                + " does not expose its JDBC connection, so a TCC record could not commit with the work. Set its JpaDialect");
+            }
+            return work.run(status);
+        };
+    }
+
+    /** Commits after the work, and rolls back on any exception, including a checked one. */
+    static <T extends @Nullable Object, E extends Throwable> T complete(
+            PlatformTransactionManager manager, TransactionStatus status, Work<T, E> work) throws E {
+        T result;
+        try {
+            result = work.run(status);
+        } catch (Throwable e) {
+            try {
+                manager.rollback(status);
+            } catch (RuntimeException failed) {
+                e.addSuppressed(failed);
+            }
+            throw e;
+        }
+        manager.commit(status);
+        return result;
+    }
+}

@@ -1,0 +1,60 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.tcc.TccCompletedEvent;
+import java.lang.reflect.Method;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.context.ApplicationContext;
+
+/** Calls confirm and cancel methods by their recorded name, and publishes the results. Thread-safe. */
+final class TccHandlers {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TccHandlers.class);
+
+    private final ApplicationContext context;
+    private final TccMethods methods;
+    private final TccValues values;
+    private final TccRuntime.FailureListener failures;
+
+    TccHandlers(ApplicationContext context, TccMethods methods, TccValues values, TccRuntime.FailureListener failures) {
+        this.context = context;
+        this.methods = methods;
+        this.values = values;
+        this.failures = failures;
+    }
+
+    void run(BranchKey branch, TccStore.Call call, boolean confirm) throws Throwable {
+        TccMethod method = methods.named(call.name())
+                .orElseThrow(
+                        () -> new IllegalStateException("this version of the service has no @TccBranch of that name"));
+        Method handler = confirm ? method.confirm() : method.cancel();
+        if (handler != null) {
+            method.invoke(
+                    context.getBean(method.bean()),
+                    handler,
+                    branch,
+                    values.readArguments(method, call.arguments()),
+                    method.takesResult(handler) ? values.readResult(method, call.result()) : null);
+        }
+    }
+
+    void completed(BranchKey branch, String name, boolean confirmed) {
+        try {
+            context.publishEvent(new TccCompletedEvent(name, branch, confirmed));
+        } catch (RuntimeException e) {
+            LOG.warn(
+                    "A listener of TccCompletedEvent failed, transaction={}, branch={}",
+                    branch.transaction(),
+                    branch.branch(),
+                    e);
+        }
+    }
+
+    /** Counts a failure and returns its description for the operator, on one line. */
+    String failed(String name, boolean confirm, Throwable failure) {
+        String handler = confirm ? "confirm" : "cancel";
+        failures.onFailure(name, handler, failure);
+        return (handler + " of '" + name + "' failed: " + failure).replaceAll("\\p{Cntrl}+", " ");
+    }
+}

@@ -1,0 +1,190 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.json.Json;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.context.ApplicationContext;
+import org.springframework.dao.DataAccessException;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Runs the tries of TCC methods, and registers one resource for each transaction manager that they use. Thread-safe. */
+public final class TccRuntime implements SmartInitializingSingleton, DisposableBean {
+
+    private static final Logger LOG = LoggerFactory.getLogger(TccRuntime.class);
+    private static final Duration PURGE_INTERVAL = Duration.ofSeconds(30);
+    private static final int PURGE_BATCH = 500;
+
+    private final TccMethods methods;
+    private final TccManagers managers;
+    private final TccValues values;
+    private final TccHandlers handlers;
+    private final Supplier<@Nullable Participation> participation;
+    private final Map<String, TccResource> resources = new ConcurrentHashMap<>();
+    private final Map<String, TccResource> byMethod = new ConcurrentHashMap<>();
+    private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
+    private volatile @Nullable BackgroundWork purge;
+
+    /**
+     * The parts of a participant that TCC branches need.
+     *
+     * @param retention the age from which closed records may be purged; null to keep them
+     */
+    public record Participation(
+            Enlister enlister,
+            Consumer<ParticipantResource> registry,
+            TccSchema schema,
+            DeferredCallbacks callbacks,
+            @Nullable Duration retention) {}
+
+    /** Receives each failure of a handler, which is {@code confirm} or {@code cancel}. */
+    @FunctionalInterface
+    interface FailureListener {
+        void onFailure(String name, String handler, Throwable failure);
+    }
+
+    /**
+     * Creates a runtime without resources.
+     *
+     * @param participation returns null if the starter is disabled or the application has no DataSource
+     */
+    public TccRuntime(ApplicationContext context, TccMethods methods, Supplier<@Nullable Participation> participation) {
+        this.methods = methods;
+        this.managers = new TccManagers(context);
+        this.values = new TccValues(SingletonSupplier.of(() -> Json.ofApplication(context))::obtain);
+        this.handlers = new TccHandlers(
+                context,
+                methods,
+                values,
+                (name, handler, failure) -> failureListeners.forEach(each -> each.onFailure(name, handler, failure)));
+        this.participation = SingletonSupplier.ofNullable(participation);
+    }
+
+    @Nullable
+    Object invoke(TccMethod method, MethodInvocation call) throws Throwable {
+        if (BranchScope.current().isEmpty()) {
+            BranchScope.refuseOnStrayThread();
+            return LocalTcc.run(method, managers.of(method), call);
+        }
+        TccResource resource = resourceOf(method);
+        try (Enlistment enlistment = participant(method)
+                .enlister()
+                .enlist(resource, "the TCC branch '" + method.name() + "'")
+                .orElseThrow()) {
+            return new TccTry(method, resource, values, enlistment, call).run();
+        }
+    }
+
+    private Participation participant(TccMethod method) {
+        Participation present = participation.get();
+        if (present == null) {
+            throw method.invalid("needs a DataSource bean for its records", "Configure a DataSource.");
+        }
+        return present;
+    }
+
+    private TccResource resourceOf(TccMethod method) {
+        TccResource known = byMethod.get(method.name());
+        if (known != null) {
+            return known;
+        }
+        Participation participant = participant(method);
+        PlatformTransactionManager manager = managers.of(method);
+        TccDatabase database = new TccDatabase(manager, managers.dataSource(method, manager), participant.schema());
+        TccResource resource = resources.computeIfAbsent(
+                managers.resourceName(method),
+                name -> new TccResource(name, database, handlers, new TccScan(database, participant.callbacks())));
+        participant.registry().accept(resource);
+        byMethod.put(method.name(), resource);
+        return resource;
+    }
+
+    @Override
+    public void afterSingletonsInstantiated() {
+        List<TccMethod> all = methods.all();
+        all.forEach(managers::of);
+        Participation participant = all.isEmpty() ? null : participation.get();
+        if (participant == null) {
+            return;
+        }
+        all.forEach(this::resourceOf);
+        resources.values().forEach(TccRuntime::createTable);
+        Duration retention = participant.retention();
+        if (retention != null) {
+            BackgroundWork work = new BackgroundWork(1);
+            purge = work;
+            work.repeat("purge closed TCC records", PURGE_INTERVAL, () -> purge(retention));
+        }
+    }
+
+    private static void createTable(TccResource resource) {
+        try {
+            var unused = resource.database().isSupported();
+        } catch (DataAccessException e) {
+            LOG.warn(
+                    "Could not check the table concordat_tcc yet. TCC branches fail until it is reachable, problem={}",
+                    e.toString());
+        }
+    }
+
+    /** Deletes closed records once their fence rows are purged, which happens only after the coordinators have forgotten them. */
+    public void purge(Duration retention) {
+        TransactionId before = TransactionId.of(
+                Math.max(0, System.currentTimeMillis() - retention.toMillis()), new byte[TransactionId.RANDOM_BYTES]);
+        for (TccResource resource : resources.values()) {
+            TccDatabase database = resource.database();
+            boolean more = database.isSupported();
+            while (more && !Thread.currentThread().isInterrupted()) {
+                more = database.independently(
+                                TccDatabase.NEW, status -> database.store().purge(before, PURGE_BATCH))
+                        == PURGE_BATCH;
+            }
+        }
+    }
+
+    void onFailure(FailureListener listener) {
+        failureListeners.add(listener);
+    }
+
+    /** Counts the open branches of the last scans. */
+    long countOpen(Predicate<TccStore.Open> filter) {
+        return resources.values().stream()
+                .flatMap(resource -> resource.scan().last().stream())
+                .filter(filter)
+                .map(open -> open.branch().branch())
+                .distinct()
+                .count();
+    }
+
+    boolean hasMethods() {
+        return methods.exist();
+    }
+
+    @Override
+    public void destroy() {
+        resources.values().forEach(resource -> resource.scan().close());
+        BackgroundWork work = purge;
+        if (work != null) {
+            work.close();
+        }
+    }
+}

@@ -1,0 +1,202 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/**
+ * The records of TCC branches in {@code concordat_tcc}, accessed in the current local transaction. A try and its cancel meet on the
+ * table's key. The fence table gets a row only when a branch is closed, so its rows mean the same as for a prepared branch.
+ * Thread-safe.
+ */
+abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
+
+    static final String KEY = "transaction_id = ? and branch = ? and participant = ?";
+    static final String OPEN = "state in ('trying', 'tried')";
+    static final String COLUMNS =
+            "(transaction_id, branch, participant, coordinator, name, state, arguments, timeout_ms)";
+    static final String FENCE_COLUMNS = "(transaction_id, branch, participant, coordinator, kind)";
+
+    /** Limits the wait for a try or handler that holds the row; the order is then retried. */
+    private static final int WAIT_SECONDS = 3;
+
+    private static final int MAX_LISTED = 10_000;
+    private static final int MAX_ERROR = 500;
+
+    final JdbcTemplate jdbc;
+    final Gid.Owner owner;
+    final String table;
+    final String fence;
+
+    /** The state of a record. Only an external try is visible while it is {@code TRYING}. */
+    enum State {
+        TRYING,
+        TRIED,
+        CONFIRMED,
+        CANCELLED;
+
+        String text() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+
+        String fenceKind() {
+            return this == CONFIRMED ? "work" : "tombstone";
+        }
+    }
+
+    /** The stored call of a try; the values are JSON. */
+    record Call(String name, String arguments, @Nullable String result) {}
+
+    /** An open branch, and whether its handler has failed. */
+    record Open(PreparedBranch branch, boolean failing) {}
+
+    /** The table names are qualified, because the application may change its schema between transactions. */
+    TccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
+        this.jdbc = new JdbcTemplate(dataSource);
+        this.owner = owner;
+        this.table = table;
+        this.fence = fence;
+        jdbc.setQueryTimeout(WAIT_SECONDS);
+    }
+
+    /** Inserts the record of a try. Returns false if the branch exists already, or the caller has aborted its request. */
+    abstract boolean insert(Enlistment enlistment, String name, State state, String arguments);
+
+    /** Locks a record that may go to the final state, closes it and writes its fence row. Empty if there is no such record. */
+    abstract Optional<Call> close(BranchKey key, State end);
+
+    /** Deletes up to {@code limit} closed records of older transactions whose fence rows have been purged; returns how many. */
+    abstract int purge(TransactionId before, int limit);
+
+    /** The clause that makes an insert do nothing if its key exists. */
+    abstract String ifAbsent();
+
+    /** The expression for a row's age in milliseconds. */
+    abstract String age();
+
+    /** Inserts a cancelled record unless the branch has one. */
+    final void insertTombstone(BranchKey key) {
+        jdbc.update(
+                "insert into " + table + " " + COLUMNS + " values (?, ?, ?, ?, '', 'cancelled', null, 0) " + ifAbsent(),
+                with(key, owner.clusterOf(key)));
+    }
+
+    final void insertFenceRow(BranchKey key, State end) {
+        jdbc.update(
+                "insert into " + fence + " " + FENCE_COLUMNS + " values (?, ?, ?, ?, ?) " + ifAbsent(),
+                with(key, owner.clusterOf(key), end.fenceKind()));
+    }
+
+    /** Returns the state of the branch's record; with {@code lock}, once no other transaction holds it. */
+    final Optional<State> state(BranchKey key, boolean lock) {
+        return jdbc
+                .query(
+                        "select state from " + table + " where " + KEY + " and coordinator = ?"
+                                + (lock ? " for update" : ""),
+                        (row, number) -> State.valueOf(row.getString(1).toUpperCase(Locale.ROOT)),
+                        with(key, owner.clusterOf(key)))
+                .stream()
+                .findFirst();
+    }
+
+    /**
+     * Fails unless the current transaction still holds its write of this state. The application may have caught an error after which
+     * the database has rolled that write back, or will do so silently at the commit.
+     */
+    final void requireState(BranchKey key, State expected) {
+        if (state(key, false).orElse(null) != expected) {
+            throw new IllegalStateException(
+                    "the database rolled the local transaction back after an error that the method caught");
+        }
+    }
+
+    final void setTried(BranchKey key, @Nullable String result) {
+        jdbc.update(
+                "update " + table + " set state = 'tried', result = ? where " + KEY,
+                result,
+                key.transaction().value(),
+                key.branch().value(),
+                participant());
+    }
+
+    final void recordFailure(BranchKey key, String error) {
+        jdbc.update(
+                "update " + table + " set failures = failures + 1, last_error = ? where " + KEY + " and " + OPEN,
+                error.substring(0, Math.min(error.length(), MAX_ERROR)),
+                key.transaction().value(),
+                key.branch().value(),
+                participant());
+    }
+
+    /** Lists the open branches. Failing ones come last, so that they cannot crowd out the others. */
+    final List<Open> open() {
+        return jdbc.query(
+                "select transaction_id, branch, coordinator, timeout_ms, failures, " + age() + " as age from " + table
+                        + " where " + OPEN + " and participant = ? order by failures, transaction_id limit "
+                        + MAX_LISTED,
+                (row, number) -> new Open(
+                        new PreparedBranch(
+                                owner.key(
+                                        row.getString("coordinator"),
+                                        TransactionId.parse(row.getString("transaction_id")),
+                                        new BranchId(row.getString("branch"))),
+                                Duration.ofMillis(Math.max(0, row.getLong("age"))),
+                                Duration.ofMillis(row.getLong("timeout_ms"))),
+                        row.getInt("failures") > 0),
+                participant());
+    }
+
+    /** The query that locks a record from which the final state can be reached; a try without a result is never confirmed. */
+    final String lockOpen(State end) {
+        return "select name, arguments, result from " + table + " where " + KEY + " and coordinator = ? and "
+                + (end == State.CONFIRMED ? "state = 'tried'" : OPEN) + " for update";
+    }
+
+    /** The update that closes a record. It drops the values, which may be personal data. */
+    final String closeRow(State end) {
+        return "update " + table + " set state = '" + end.text()
+                + "', arguments = null, result = null, last_error = null where " + KEY;
+    }
+
+    /** The query for the fence's tombstone of a request; its parameters are a key's. */
+    final String findTombstone() {
+        return "select 1 from " + fence + " where " + KEY + " and kind = 'tombstone'";
+    }
+
+    /** The query for the keys that {@link #purge} deletes; its parameters are the participant and the bound. */
+    final String findPurgeable(int limit) {
+        return "select transaction_id, branch, participant from " + table
+                + " t where participant = ? and transaction_id < ?"
+                + " and not " + OPEN + " and not exists (select 1 from " + fence
+                + " f where f.transaction_id = t.transaction_id"
+                + " and f.branch = t.branch and f.participant = t.participant) order by transaction_id limit " + limit;
+    }
+
+    static Call call(ResultSet row, int number) throws SQLException {
+        return new Call(row.getString("name"), row.getString("arguments"), row.getString("result"));
+    }
+
+    final String participant() {
+        return owner.participant().value();
+    }
+
+    /** Returns the parameters of {@link #KEY}, followed by further ones. */
+    final Object[] with(BranchKey key, Object... further) {
+        return Stream.concat(
+                        Stream.of(key.transaction().value(), key.branch().value(), participant()), Stream.of(further))
+                .toArray();
+    }
+}

@@ -1,0 +1,30 @@
+package dev.concordat.participant.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.context.TccCalls;
+
+/**
+ * The branch whose try, confirm or cancel method is running on the current thread.
+ *
+ * @param branch the branch's key; a new one for each call outside a global transaction
+ */
+public record TccContext(BranchKey branch) {
+
+    /**
+     * Returns the context of the running method.
+     *
+     * @throws IllegalStateException if no try, confirm or cancel method is running on this thread
+     */
+    public static TccContext current() {
+        return new TccContext(
+                TccCalls.current()
+                        .orElseThrow(
+                                () -> new IllegalStateException(
+                                        "No method of a @TccBranch is running on this thread. Call the try method through its bean, not through 'this'")));
+    }
+
+    /** Returns {@code transaction:branch}, which is the same for the try and every attempt to confirm or cancel it. */
+    public String idempotencyKey() {
+        return branch.transaction() + ":" + branch.branch();
+    }
+}
