@@ -51,6 +51,7 @@ class ArchitectureTest {
             "StrayThreadException",
             "ToleratesRollback",
             "UnknownOutcomeException",
+            "autoconfigure.ConcordatConnectionDetails",
             "autoconfigure.ConcordatProperties",
             "branch.BranchKey",
             "branch.Order",

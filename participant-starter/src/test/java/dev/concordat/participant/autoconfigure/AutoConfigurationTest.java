@@ -78,10 +78,11 @@ class AutoConfigurationTest {
     }
 
     @Test
-    void disabledStarterRegistersNothing() {
+    void disabledStarterRegistersOnlyATemplate() {
         configured.withPropertyValues("concordat.enabled=false").run(context -> assertThat(
                         context.getBeanDefinitionNames())
-                .noneMatch(name -> name.contains("oncordat") || name.contains("lobalTransaction")));
+                .filteredOn(name -> name.contains("oncordat") || name.contains("lobalTransaction"))
+                .isSubsetOf("globalTransactionTemplate", DisabledAutoConfiguration.class.getName()));
     }
 
     @Test

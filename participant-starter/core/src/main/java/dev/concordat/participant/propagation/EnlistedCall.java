@@ -63,13 +63,14 @@ final class EnlistedCall implements OutgoingCall {
         if (!ended.compareAndSet(false, true)) {
             return;
         }
-        if (values == null || values.isEmpty()) {
+        List<String> fields = values == null ? List.of() : values;
+        if (fields.isEmpty() && !calls.acceptsStubs()) {
             missing(status);
             return;
         }
         try {
             BranchesHeader header = BranchesHeader.parse(String.join(
-                    ", ", values.stream().filter(value -> !value.isBlank()).toList()));
+                    ", ", fields.stream().filter(value -> !value.isBlank()).toList()));
             if (status < FIRST_ERROR) {
                 scope.book().answered(branch, header);
             } else {

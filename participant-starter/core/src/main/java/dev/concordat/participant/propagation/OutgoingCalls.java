@@ -26,6 +26,7 @@ public final class OutgoingCalls {
     private static final Duration KEPT = Duration.ofDays(1);
 
     private final HostRules hosts;
+    private final boolean acceptsStubs;
     private final ExpiringCache<String, ParticipantName> seen;
     private final ExpiringCache<String, Boolean> warned;
 
@@ -36,6 +37,19 @@ public final class OutgoingCalls {
 
     /** {@code nanos} is a monotonic clock, by which cached information about other services expires after a day. */
     OutgoingCalls(PropagationHosts hosts, LongSupplier nanos) {
+        this(hosts, nanos, false);
+    }
+
+    /**
+     * Creates an instance for tests only. It takes a response without the branch header for that of a participant without
+     * branches, which in production would hide writes that are not atomic.
+     */
+    public static OutgoingCalls acceptingStubs(PropagationHosts hosts) {
+        return new OutgoingCalls(hosts, System::nanoTime, true);
+    }
+
+    private OutgoingCalls(PropagationHosts hosts, LongSupplier nanos, boolean acceptsStubs) {
+        this.acceptsStubs = acceptsStubs;
         this.hosts = new HostRules(hosts);
         this.seen = new ExpiringCache<>(MAX_REMEMBERED, KEPT, nanos);
         this.warned = new ExpiringCache<>(MAX_REMEMBERED, KEPT, nanos);
@@ -148,6 +162,10 @@ public final class OutgoingCalls {
     @Nullable
     ParticipantName seenAt(URI address) {
         return seen.get(String.valueOf(address.getAuthority())).orElse(null);
+    }
+
+    boolean acceptsStubs() {
+        return acceptsStubs;
     }
 
     void remember(URI address, ParticipantName participant) {

@@ -7,6 +7,7 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request wrapper that makes asynchronous work use the wrapped response and complete through {@link
@@ -38,9 +39,11 @@ final class BranchesRequest extends HttpServletRequestWrapper {
         return new BranchesAsyncContext(started, response);
     }
 
+    /** A container throws if the request is not asynchronous; the request of {@code MockMvc} returns null. */
     @Override
-    public AsyncContext getAsyncContext() {
-        return new BranchesAsyncContext(super.getAsyncContext(), response);
+    public @Nullable AsyncContext getAsyncContext() {
+        AsyncContext started = super.getAsyncContext();
+        return started == null ? null : new BranchesAsyncContext(started, response);
     }
 
     /** Reports a rejected write even if the handler never completes the request. */

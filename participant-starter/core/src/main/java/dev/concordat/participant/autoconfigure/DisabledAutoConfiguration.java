@@ -1,0 +1,20 @@
+package dev.concordat.participant.autoconfigure;
+
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.initiator.DisabledTransactionTemplate;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Bean;
+
+/** Provides a template while the starter is turned off, so that beans which inject it can still be created. */
+@AutoConfiguration
+@ConditionalOnProperty(name = "concordat.enabled", havingValue = "false")
+class DisabledAutoConfiguration {
+
+    @Bean
+    @ConditionalOnMissingBean
+    GlobalTransactionTemplate globalTransactionTemplate() {
+        return new DisabledTransactionTemplate();
+    }
+}

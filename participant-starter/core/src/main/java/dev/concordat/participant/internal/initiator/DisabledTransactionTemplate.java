@@ -1,0 +1,51 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.GlobalTransaction;
+import dev.concordat.participant.GlobalTransactionCallback;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.Propagation;
+import dev.concordat.protocol.TransactionId;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.IllegalTransactionStateException;
+
+/**
+ * The template for {@code concordat.enabled=false}. It runs the callback without a global transaction, so each local
+ * transaction commits independently. Thread-safe.
+ */
+public final class DisabledTransactionTemplate implements GlobalTransactionTemplate {
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(30);
+
+    private final TransactionIds ids = new TransactionIds(Clock.systemUTC());
+
+    @Override
+    public <T extends @Nullable Object, E extends Throwable> T execute(
+            GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
+        Propagation propagation = options.propagation();
+        if (propagation == Propagation.NOT_SUPPORTED || propagation == Propagation.NEVER) {
+            return callback.execute(null);
+        }
+        return callback.execute(
+                new Placeholder(ids.next(), Objects.requireNonNullElse(options.timeout(), DEFAULT_TIMEOUT)));
+    }
+
+    /** Gives an id to callbacks that rely on having a transaction. It never times out. */
+    private record Placeholder(TransactionId id, Duration timeLeft) implements GlobalTransaction {
+
+        @Override
+        public boolean isRollbackOnly() {
+            return false;
+        }
+
+        @Override
+        public void setRollbackOnly(String reason) {
+            throw new IllegalTransactionStateException(
+                    "Cannot roll back (" + reason + "): with concordat.enabled=false"
+                            + " each local transaction commits independently. Enable the starter, or use @ConcordatTest in tests");
+        }
+    }
+}
