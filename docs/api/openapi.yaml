@@ -975,7 +975,7 @@ paths:
           content:
             application/json:
               schema:
-                $ref: "#/components/schemas/DeadlocksView"
+                $ref: "#/components/schemas/WaitsResponse"
         default:
           description: a problem; its type ends in the slug
           content:
@@ -1168,33 +1168,46 @@ components:
       properties:
         transaction:
           type: string
-        session:
+        server:
           type: string
+        pid:
+          type: integer
+          format: int32
+    Holder:
+      type: object
+      properties:
+        transaction:
+          type: string
+        branch:
+          type: string
+        participant:
+          type: string
+        server:
+          type: string
+        pid:
+          type: integer
+          format: int32
     Wait:
       type: object
       properties:
-        id:
-          type: string
         transaction:
           type: string
+        branch:
+          type: string
+        wait:
+          type: string
+        holder:
+          $ref: "#/components/schemas/Holder"
         cluster:
           type: string
         tables:
-          type: string
-        holder:
-          type: string
-        holderBranch:
-          type: string
-        holderParticipant:
-          type: string
-        session:
           type: string
     WaitsRequest:
       type: object
       properties:
         participant:
           type: string
-        source:
+        instance:
           type: string
         waits:
           type: array
@@ -1214,10 +1227,14 @@ components:
         at:
           type: string
           format: date-time
-    DeadlocksView:
+    WaitsResponse:
       type: object
       properties:
-        items:
+        aborted:
+          type: array
+          items:
+            type: string
+        deadlocks:
           type: array
           items:
             $ref: "#/components/schemas/DeadlockView"
@@ -1664,6 +1681,13 @@ components:
           type: string
         reason:
           type: string
+    DeadlocksView:
+      type: object
+      properties:
+        items:
+          type: array
+          items:
+            $ref: "#/components/schemas/DeadlockView"
     Problem:
       type: object
       description: "RFC 9457. The type is /concordat/problems/ and one of invalid-request\

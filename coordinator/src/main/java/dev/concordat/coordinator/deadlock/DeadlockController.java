@@ -4,12 +4,15 @@ import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.problem.Problem;
+import dev.concordat.protocol.DeadlockView;
 import dev.concordat.protocol.DeadlocksView;
 import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.WaitsResponse;
 import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -35,12 +38,13 @@ final class DeadlockController {
             description =
                     "Repeat the report at least every 500 ms while there are waits. Cancel the statements of the victims in the response.")
     @ApiResponse(responseCode = "200", description = "the deadlocks whose victims have a wait in this report")
-    DeadlocksView report(@RequestBody WaitsRequest request, HttpServletRequest http) {
+    WaitsResponse report(@RequestBody WaitsRequest request, HttpServletRequest http) {
         if (!Callers.of(http).speaksFor(request.participant())) {
             throw Problem.FORBIDDEN.because(
                     "A participant may report only its own waits: send the token or certificate that has its name.");
         }
-        return send(request);
+        List<DeadlockView> deadlocks = send(request).items();
+        return new WaitsResponse(deadlocks.stream().map(DeadlockView::victim).toList(), deadlocks);
     }
 
     @GetMapping("/v1/deadlocks")

@@ -23,6 +23,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -78,7 +79,8 @@ final class DeadlockDetector implements AppliedListener {
             return request;
         });
         if (!request.waits().isEmpty()) {
-            detect();
+            detect(victim ->
+                    request.waits().stream().anyMatch(wait -> wait.transaction().equals(victim.value())));
         }
         return locked(() -> request.waits().stream()
                 .flatMap(wait -> Stream.ofNullable(victims.get(wait.transaction())))
@@ -96,13 +98,26 @@ final class DeadlockDetector implements AppliedListener {
         return broken.get();
     }
 
-    /** Aborts one victim of each confirmed cycle. Returns immediately if another thread is doing that. */
+    /** Breaks the cycles whose victims wait for a transaction lock, and so learn of their abort from the log. */
     void detect() {
+        detect(victim -> state.get().locks().waits().stream()
+                .anyMatch(wait -> wait.waiter().equals(victim)));
+    }
+
+    /**
+     * Aborts one victim of each confirmed cycle. Returns immediately if another thread is doing that.
+     *
+     * @param learnsNow selects the victims that learn of their abort immediately. Any other might get its database lock
+     *     first, and prepare a branch that the abort does not list; it is aborted with its own next report
+     */
+    private void detect(Predicate<TransactionId> learnsNow) {
         if (!leads || !round.tryLock()) {
             return;
         }
         try {
-            locked(this::deadlocks).forEach(this::abortVictim);
+            locked(this::deadlocks).stream()
+                    .filter(cycle -> learnsNow.test(cycle.victim().waiter()))
+                    .forEach(this::abortVictim);
         } finally {
             round.unlock();
         }

@@ -45,7 +45,7 @@ final class WaitGraph {
     /** Replaces the previous report of the same source. */
     void add(WaitsRequest request, long nanos) {
         expire(nanos);
-        String source = request.participant() + "/" + request.source();
+        String source = request.participant() + "/" + request.instance();
         Report before = reports.remove(source);
         if (reports.size() >= MAX_SOURCES
                 || (request.waits().isEmpty() && request.holds().isEmpty())) {
@@ -103,7 +103,7 @@ final class WaitGraph {
         Map<String, Holder> sessions = new HashMap<>();
         reports.values().forEach(report -> report.holds()
                 .forEach((hold, from) -> sessions.put(
-                        hold.session(),
+                        hold.server() + "/" + hold.pid(),
                         new Holder(new TransactionId(hold.transaction()), new Sighting(from, report.previous())))));
         return sessions;
     }
@@ -112,22 +112,21 @@ final class WaitGraph {
         TransactionId waiter = new TransactionId(wait.transaction());
         String resource = Objects.requireNonNullElse(wait.tables(), "a database lock") + " in " + report.participant();
         boolean isForeign = wait.cluster() != null;
-        if (wait.holder() != null) {
-            return Optional.of(new WaitEdge(waiter, new TransactionId(wait.holder()), resource, isForeign, seen));
+        String prepared = wait.holder().transaction();
+        if (prepared != null) {
+            return Optional.of(new WaitEdge(waiter, new TransactionId(prepared), resource, isForeign, seen));
         }
-        return Optional.ofNullable(sessions.get(wait.session()))
+        return Optional.ofNullable(sessions.get(
+                        wait.holder().server() + "/" + wait.holder().pid()))
                 .map(holder ->
                         new WaitEdge(waiter, holder.transaction(), resource, isForeign, seen.and(holder.seen())));
     }
 
-    private static @Nullable BranchSpec prepared(Wait wait) {
-        return wait.holderBranch() == null || wait.holderParticipant() == null
+    private static @Nullable BranchSpec prepared(WaitsRequest.Holder holder) {
+        return holder.branch() == null || holder.participant() == null
                 ? null
                 : new BranchSpec(
-                        new BranchId(wait.holderBranch()),
-                        new ParticipantName(wait.holderParticipant()),
-                        null,
-                        Vote.PREPARED);
+                        new BranchId(holder.branch()), new ParticipantName(holder.participant()), null, Vote.PREPARED);
     }
 
     /** Returns the prepared branches of a transaction that reported statements wait for. */
@@ -135,8 +134,8 @@ final class WaitGraph {
         Map<BranchId, BranchSpec> branches = new TreeMap<>();
         reports.values().stream()
                 .flatMap(report -> report.waits().keySet().stream())
-                .filter(wait -> holder.value().equals(wait.holder()))
-                .flatMap(wait -> Stream.ofNullable(prepared(wait)))
+                .filter(wait -> holder.value().equals(wait.holder().transaction()))
+                .flatMap(wait -> Stream.ofNullable(prepared(wait.holder())))
                 .forEach(branch -> branches.putIfAbsent(branch.branch(), branch));
         return branches.values().stream().limit(Limits.MAX_BRANCHES).toList();
     }

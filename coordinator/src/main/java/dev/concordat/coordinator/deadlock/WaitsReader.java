@@ -27,30 +27,43 @@ final class WaitsReader implements BodyReaders {
     private static WaitsRequest report(JsonFields fields) {
         return new WaitsRequest(
                 fields.value("participant", ParticipantName::new).value(),
-                fields.text("source", Texts.MAX_NAME),
+                fields.text("instance", Texts.MAX_NAME),
                 limited(fields.optionalList("waits", WaitsReader::waiting)),
                 limited(fields.optionalList("holds", WaitsReader::hold)));
     }
 
     private static WaitsRequest.Wait waiting(JsonFields fields) {
-        WaitsRequest.Wait wait = new WaitsRequest.Wait(
-                fields.text("id", Texts.MAX_NAME),
-                fields.value("transaction", TransactionId::parse).value(),
+        return new WaitsRequest.Wait(
+                transaction(fields),
+                fields.optionalValue("branch", id -> new BranchId(id).value()),
+                fields.text("wait", Texts.MAX_NAME),
+                fields.object("holder", WaitsReader::holder),
                 fields.optionalText("cluster", Texts.MAX_NAME),
-                fields.optionalReason("tables"),
-                fields.optionalValue("holder", id -> TransactionId.parse(id).value()),
-                fields.optionalValue("holderBranch", id -> new BranchId(id).value()),
-                fields.optionalValue("holderParticipant", name -> new ParticipantName(name).value()),
-                fields.optionalText("session", Texts.MAX_NAME));
-        if ((wait.holder() == null) == (wait.session() == null)) {
-            throw Problem.INVALID_REQUEST.because("Each wait must have either a holder or a session.");
-        }
-        return wait;
+                fields.optionalReason("tables"));
+    }
+
+    private static WaitsRequest.Holder holder(JsonFields fields) {
+        String server = fields.optionalText("server", Texts.MAX_NAME);
+        return server != null
+                ? new WaitsRequest.Holder(null, null, null, server, pid(fields))
+                : new WaitsRequest.Holder(
+                        transaction(fields),
+                        fields.optionalValue("branch", id -> new BranchId(id).value()),
+                        fields.optionalValue("participant", name -> new ParticipantName(name).value()),
+                        null,
+                        null);
     }
 
     private static WaitsRequest.Hold hold(JsonFields fields) {
-        return new WaitsRequest.Hold(
-                fields.value("transaction", TransactionId::parse).value(), fields.text("session", Texts.MAX_NAME));
+        return new WaitsRequest.Hold(transaction(fields), fields.text("server", Texts.MAX_NAME), pid(fields));
+    }
+
+    private static String transaction(JsonFields fields) {
+        return fields.value("transaction", TransactionId::parse).value();
+    }
+
+    private static int pid(JsonFields fields) {
+        return fields.index("pid", Integer.MAX_VALUE);
     }
 
     private static <T> List<T> limited(@Nullable List<T> items) {

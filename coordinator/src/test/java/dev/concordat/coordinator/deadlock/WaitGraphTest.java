@@ -37,7 +37,13 @@ class WaitGraphTest {
     }
 
     private static Wait waits(TransactionId waiter, TransactionId holder) {
-        return new Wait("w" + waiter, waiter.value(), null, "account", holder.value(), "1", "bank", null);
+        return new Wait(
+                waiter.value(),
+                "2",
+                "w" + waiter,
+                new WaitsRequest.Holder(holder.value(), "1", "bank", null, null),
+                null,
+                "account");
     }
 
     private void report(String participant, Wait... waits) {
@@ -121,7 +127,8 @@ class WaitGraphTest {
     @Test
     void cycleMayPassThroughATransactionLockAndAnUnpreparedSession() {
         locks = List.of(new LockWait(7, A, new LockName("limit"), B, new LogTime(0)));
-        Wait forSession = new Wait("w", B.value(), null, null, null, null, null, "db/42");
+        Wait forSession =
+                new Wait(B.value(), "2", "w", new WaitsRequest.Holder(null, null, null, "db", 42), null, null);
 
         assertThat(victimsOnceConfirmed(() -> report("bank-a", forSession)))
                 .as("held by an unknown session")
@@ -129,7 +136,7 @@ class WaitGraphTest {
         assertThat(victimsOnceConfirmed(() -> {
                     report("bank-a", forSession);
                     graph.add(
-                            new WaitsRequest("shop", "source", List.of(), List.of(new Hold(A.value(), "db/42"))), now);
+                            new WaitsRequest("shop", "source", List.of(), List.of(new Hold(A.value(), "db", 42))), now);
                 }))
                 .containsExactly(B);
     }

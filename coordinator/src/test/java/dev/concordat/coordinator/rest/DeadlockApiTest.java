@@ -68,10 +68,14 @@ class DeadlockApiTest {
     /** Reports one wait for a prepared branch, and returns the victims. */
     private List<String> report(String participant, TransactionId waiter, TransactionId holder, String more) {
         Answer answer = next().post("/v1/waits", """
-                {"participant":"%1$s","source":"s","waits":[{"id":"1","transaction":"%2$s","tables":"account",
-                 "holder":"%3$s","holderBranch":"1","holderParticipant":"%1$s"%4$s}]}
+                {"participant":"%1$s","instance":"s","waits":[{"wait":"1","transaction":"%2$s","tables":"account",
+                 "holder":{"transaction":"%3$s","branch":"1","participant":"%1$s"}%4$s}]}
                 """.formatted(participant, waiter, holder, more));
-        return answer.json().findValuesAsString("victim");
+        return answer.json()
+                .path("aborted")
+                .valueStream()
+                .map(id -> id.asString())
+                .toList();
     }
 
     private void reportUntilVictim(TransactionId older, TransactionId younger, String more) {
@@ -135,9 +139,9 @@ class DeadlockApiTest {
     void waitWithoutAHolderIsRejected() {
         Answer answer = next().post(
                         "/v1/waits",
-                        "{\"participant\":\"bank\",\"source\":\"s\",\"waits\":[{\"id\":\"1\",\"transaction\":\""
+                        "{\"participant\":\"bank\",\"instance\":\"s\",\"waits\":[{\"wait\":\"1\",\"transaction\":\""
                                 + next().newId() + "\"}]}");
 
-        assertThat(answer.text("detail")).contains("either a holder or a session");
+        assertThat(answer.text("detail")).contains("waits[0].holder is missing");
     }
 }

@@ -72,7 +72,7 @@ final class HostileRequests {
             new Operation(
                     "POST",
                     "/v1/waits",
-                    "{\"participant\":\"bank-a\",\"source\":\"s\",\"waits\":[{\"id\":\"1\",\"transaction\":\"01ARZ3NDEKTSV4RRFFQ69G5FAV\",\"session\":\"d/1\"}]}"),
+                    "{\"participant\":\"bank-a\",\"instance\":\"s\",\"waits\":[{\"wait\":\"1\",\"transaction\":\"01ARZ3NDEKTSV4RRFFQ69G5FAV\",\"holder\":{\"server\":\"d\",\"pid\":1}}]}"),
             new Operation("POST", "/v1/polls", "{\"participant\":\"bank-a\",\"channel\":\"c1\",\"slot\":0}"),
             new Operation("GET", "/v1/history", null),
             new Operation("GET", "/v1/history/{id}", null),

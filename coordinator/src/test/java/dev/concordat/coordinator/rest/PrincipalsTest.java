@@ -125,7 +125,7 @@ class PrincipalsTest {
         String poll = "{\"participant\":\"bank-a\",\"channel\":\"i1\",\"slot\":0}";
         assertThat(as("bank-a", "POST", "/v1/polls", poll).status()).isEqualTo(200);
         assertThat(as("bank-b", "POST", "/v1/polls", poll).slug()).isEqualTo("forbidden");
-        assertThat(as("bank-b", "POST", "/v1/waits", "{\"participant\":\"bank-a\",\"source\":\"s\"}")
+        assertThat(as("bank-b", "POST", "/v1/waits", "{\"participant\":\"bank-a\",\"instance\":\"s\"}")
                         .slug())
                 .isEqualTo("forbidden");
 

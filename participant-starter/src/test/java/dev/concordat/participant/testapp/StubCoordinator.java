@@ -163,6 +163,15 @@ public final class StubCoordinator implements AutoCloseable {
                     new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8),
                     String.valueOf(exchange.getRequestHeaders().getFirst("Authorization")),
                     String.valueOf(exchange.getRequestHeaders().getFirst("traceparent")));
+            // Reports of lock waits depend on timing. They get the response of a coordinator without deadlock
+            // detection.
+            if (request.path().equals("/v1/waits")) {
+                byte[] problem = "{\"type\":\"urn:concordat:problem:not-found\"}".getBytes(StandardCharsets.UTF_8);
+                exchange.getResponseHeaders().set("Content-Type", "application/problem+json");
+                exchange.sendResponseHeaders(404, problem.length);
+                exchange.getResponseBody().write(problem);
+                return;
+            }
             requests.add(request);
             if (exchange instanceof HttpsExchange secure) {
                 subjects.add(secure.getSSLSession().getPeerPrincipal().getName());

@@ -160,6 +160,15 @@ public final class JsonFields {
         return read;
     }
 
+    /** Reads a required object. */
+    public <T> T object(String field, Function<JsonFields, T> reader) {
+        JsonNode value = required(field, find(field));
+        if (!value.isObject()) {
+            throw invalid(field, "must be an object");
+        }
+        return new JsonFields(value, path + field + ".").all(reader);
+    }
+
     private @Nullable JsonNode find(String field) {
         known.add(field);
         JsonNode value = object.get(field);

@@ -3,10 +3,12 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lock.CoordinatorTimedLocks;
 import dev.concordat.participant.internal.lock.CoordinatorTransactionLocks;
+import dev.concordat.participant.internal.lock.CoordinatorWaitReporter;
 import dev.concordat.participant.internal.lock.IntegrationLockRegistry;
 import dev.concordat.participant.internal.lock.ShedLockProvider;
 import dev.concordat.participant.lock.DistributedLocks;
@@ -44,6 +46,12 @@ class LockConfiguration {
     CoordinatorTimedLocks concordatDistributedLocks(ObjectProvider<CoordinatorClient> coordinators, Identity identity) {
         return new CoordinatorTimedLocks(
                 client(coordinators), identity.participant().value());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    WaitReporter concordatWaitReporter(ObjectProvider<CoordinatorClient> coordinators, Identity identity) {
+        return new CoordinatorWaitReporter(client(coordinators), identity.participant());
     }
 
     /** Lazy, so that only applications that use it get its table. */

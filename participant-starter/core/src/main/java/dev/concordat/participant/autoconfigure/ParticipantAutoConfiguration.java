@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.context.CallbackThreads;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.jdbc.BranchEnlistment;
 import dev.concordat.participant.internal.jdbc.BranchSettings;
 import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
@@ -71,12 +72,13 @@ class ParticipantAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    BranchSettings concordatBranchSettings(ConcordatProperties properties, Identity identity) {
+    BranchSettings concordatBranchSettings(ConcordatProperties properties, Identity identity, WaitReporter waits) {
         return new BranchSettings(
                 identity.owner(),
                 properties.participant().lockTimeout(),
                 properties.participant().allowAutoCommitWrites(),
-                properties.participant().prepare());
+                properties.participant().prepare(),
+                waits);
     }
 
     @Bean

@@ -24,7 +24,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.SpringBootConfiguration;
 
 /** Starts small applications in this JVM, without the bookshop's other libraries. */
-final class Applications {
+public final class Applications {
 
     private static final String USED =
             ".*(concordat|\\.jdbc\\.auto|\\.transaction\\.auto|\\.aop\\.|\\.context\\.|\\.jackson\\.|\\.tomcat\\.autoconfigure\\.servlet"
@@ -33,7 +33,7 @@ final class Applications {
     private Applications() {}
 
     /** The properties of a participant that uses the shared coordinator; without a database if that is null. */
-    static Map<String, String> settings(String participant, @Nullable Database database) {
+    public static Map<String, String> settings(String participant, @Nullable Database database) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", participant);
         settings.put("spring.main.web-application-type", "none");
@@ -51,7 +51,7 @@ final class Applications {
         return settings;
     }
 
-    static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
+    public static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
         return new SpringApplicationBuilder(Base.class)
                 .sources(beans)
                 .run(Deployment.arguments(settings).toArray(String[]::new));

@@ -95,7 +95,7 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
     }
 
     /** Extracts the participant name without validation; the empty string if the text is not a Concordat gid. */
-    static String participantOf(String text) {
+    public static String participantOf(String text) {
         String[] parts = text.split(":", -1);
         return parts.length == PARTS && parts[0].equals(SCHEME) ? parts[4] : "";
     }

@@ -2,13 +2,13 @@ package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.RequestResult;
 import dev.concordat.protocol.DeadlockView;
-import dev.concordat.protocol.DeadlocksView;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TimedLockRequest;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionLocksRequest;
 import dev.concordat.protocol.WaitsRequest;
+import dev.concordat.protocol.WaitsResponse;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
@@ -122,7 +122,7 @@ public final class LockClient {
             return Optional.of(List.of());
         }
         return answered.status() == 200
-                ? Optional.of(json.read(answered.body(), DeadlocksView.class).items())
+                ? Optional.of(json.read(answered.body(), WaitsResponse.class).deadlocks())
                 : Optional.empty();
     }
 }

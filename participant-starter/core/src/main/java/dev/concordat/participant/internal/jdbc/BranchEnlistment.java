@@ -130,7 +130,14 @@ public final class BranchEnlistment {
         return new BranchTransaction(
                 scope.book(),
                 new BranchStart(
-                        now.owner(), key, driver, home.reached(), now.lockTimeout(), scope.timeLeft(), readOnly),
+                        now.owner(),
+                        key,
+                        driver,
+                        home.reached(),
+                        now.lockTimeout(),
+                        scope.timeLeft(),
+                        readOnly,
+                        now.waits()),
                 new BranchTransaction.Site(home.database().resource().branches(), home.tag(), home.isReplica()),
                 slot);
     }

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.dialect;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.WaitReporter;
 import java.time.Duration;
 
 /**
@@ -19,4 +20,5 @@ public record BranchStart(
         ConnectionMetadata session,
         Duration lockTimeout,
         Duration timeLeft,
-        boolean readOnly) {}
+        boolean readOnly,
+        WaitReporter waits) {}

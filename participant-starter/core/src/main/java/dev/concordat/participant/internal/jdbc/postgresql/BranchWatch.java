@@ -2,6 +2,8 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.context.WaitReporter;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -32,6 +34,7 @@ final class BranchWatch {
     private final Set<StatementWait> branches;
     private final ThreadFactory threads;
     private volatile boolean running;
+    private volatile @Nullable WaitReports reports;
     private boolean complained;
 
     /** {@code nowAndThen} runs on the watchdog thread at each tick, and must not block. */
@@ -44,6 +47,14 @@ final class BranchWatch {
         this.nowAndThen = nowAndThen;
         this.branches = branches;
         this.threads = threads;
+    }
+
+    /** Reports waits for deadlock detection from now on. Only the first call for a server process has an effect. */
+    void reportTo(WaitReporter reporter, DatabaseIdentity database) {
+        WaitReports present = reports;
+        if (present == null || !present.database().equals(database)) {
+            reports = new WaitReports(reporter.open(), database, looks, this::cutQuietly);
+        }
     }
 
     void add(StatementWait branch) {
@@ -100,21 +111,40 @@ final class BranchWatch {
     }
 
     private void look() throws SQLException {
+        WaitReports due = reports;
+        boolean isReporting = due != null && due.isReady();
         List<Slow> slow = branches.stream()
                 .map(branch -> new Slow(branch, branch.stamp()))
                 .filter(found -> found.branch().isSlow(SLOW))
                 .toList();
-        if (slow.isEmpty()) {
-            return;
-        }
-        List<LockInspector.Wait> waits =
-                looks.waits(slow.stream().map(found -> found.branch().backend()).toList());
+        List<LockInspector.Wait> waits = slow.isEmpty()
+                ? List.of()
+                : looks.waits(
+                        slow.stream().map(found -> found.branch().backend()).toList());
         for (Slow found : slow) {
             judge(found, waits);
         }
+        if (due != null && isReporting) {
+            due.send(
+                    slow,
+                    waits,
+                    branches.stream().filter(branch -> branch.isOlderThan(SLOW)).toList());
+        }
     }
 
-    private record Slow(StatementWait branch, long stamp) {}
+    private void cutQuietly(Slow found, StatementWait.Cut why) {
+        try {
+            cut(found, why);
+        } catch (SQLException e) {
+            LOG.warn(
+                    "Could not cancel the statement of a deadlock's victim, transaction={}",
+                    found.branch().key().transaction(),
+                    e);
+        }
+    }
+
+    /** A statement that has run for a while, with the stamp that identifies it. */
+    record Slow(StatementWait branch, long stamp) {}
 
     private void judge(Slow found, List<LockInspector.Wait> waits) throws SQLException {
         for (LockInspector.Wait wait : waits) {

@@ -5,7 +5,9 @@ import dev.concordat.participant.internal.branch.Gid;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
@@ -63,6 +65,16 @@ final class LockInspector {
              order by h.root, h.gid nulls last
             """;
 
+    /** Returns for each server process the sessions at the head of its wait chain, which do not wait themselves. */
+    static final String SESSIONS = """
+            with recursive queue (root, pid) as (
+                select pid, pid from unnest((select ?::int[])) as asked (pid)
+                union
+                select q.root, b.pid from queue q
+                cross join lateral unnest(pg_catalog.pg_blocking_pids(q.pid)) as b (pid) where b.pid <> 0)
+            select root, pid from queue where pid <> root and cardinality(pg_catalog.pg_blocking_pids(pid)) = 0
+            """;
+
     private static final String OVERLAP = """
             with locks as materialized (select * from pg_catalog.pg_locks)
             select p.gid, string_agg(distinct c.oid::regclass::text, ', ') as tables
@@ -111,6 +123,16 @@ final class LockInspector {
                         row.getString("tables"),
                         row.getString("gid")),
                 (Object) backends.toArray(new Integer[0]));
+    }
+
+    /** Returns for each of these server processes the sessions that it ultimately waits for. */
+    Map<Integer, List<Integer>> blockingSessions(Collection<Integer> backends) {
+        return jdbc
+                .query(SESSIONS, (row, number) -> Map.entry(row.getInt("root"), row.getInt("pid")), (Object)
+                        backends.toArray(new Integer[0]))
+                .stream()
+                .collect(Collectors.groupingBy(
+                        Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList())));
     }
 
     /** Cancels the current statement of a server process. */

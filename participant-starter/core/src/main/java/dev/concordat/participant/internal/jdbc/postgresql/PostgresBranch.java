@@ -57,6 +57,7 @@ final class PostgresBranch implements OpenBranch {
         this.usualBound = boundsItself
                 ? start.session().lockTimeout()
                 : start.lockTimeout().toMillis() + "ms";
+        watch.reportTo(start.waits(), start.session().database());
         watch.add(waiting);
     }
 

@@ -2,6 +2,9 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.AbortReason;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
@@ -14,9 +17,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class StatementWait {
 
+    private static final String DEADLOCK_DETECTED = "40P01";
+
     private final BranchKey key;
     private final int backend;
     private final Duration bound;
+    private final long opened = System.nanoTime();
     private volatile boolean ownBound;
     private volatile boolean passedBy;
     private @Nullable Statement running;
@@ -31,6 +37,14 @@ final class StatementWait {
             @Override
             public String toString() {
                 return "it waits for " + what + ", held by branch " + holder.branch() + " of the same transaction";
+            }
+        }
+
+        /** The coordinators chose the transaction as the victim of a deadlock. */
+        record Deadlock(String cycle) implements Cut {
+            @Override
+            public String toString() {
+                return "deadlock: " + cycle;
             }
         }
 
@@ -90,6 +104,11 @@ final class StatementWait {
         return backend != 0 && (running != null || passedBy) && System.nanoTime() - since >= least.toNanos();
     }
 
+    /** Whether the branch has been open for at least this long, in a known server process. */
+    boolean isOlderThan(Duration least) {
+        return backend != 0 && System.nanoTime() - opened >= least.toNanos();
+    }
+
     /** Returns a value that changes whenever a statement begins or ends. */
     synchronized long stamp() {
         return since;
@@ -121,6 +140,15 @@ final class StatementWait {
         Cut why = cut;
         if (why == null || !PostgresStates.QUERY_CANCELED.equals(e.getSQLState())) {
             return e;
+        }
+        if (why instanceof Cut.Deadlock deadlock) {
+            // The whole transaction must end, even if the application catches the exception.
+            BranchScope.current().ifPresent(scope -> scope.book()
+                    .setFatal(new AbortCause(AbortReason.DEADLOCK.wireName(), deadlock.cycle())));
+            return new SQLException(
+                    "Transaction " + key.transaction() + " was aborted to break a deadlock: " + deadlock.cycle(),
+                    DEADLOCK_DETECTED,
+                    e);
         }
         if (why instanceof Cut.TooLong late) {
             return new SQLException(

@@ -1,0 +1,11 @@
+package dev.concordat.protocol;
+
+import java.util.List;
+
+/**
+ * Wire record: the response to a report of waits.
+ *
+ * @param aborted the victims that have a wait in the report; the instance cancels their statements
+ * @param deadlocks the deadlock of each victim
+ */
+public record WaitsResponse(List<String> aborted, List<DeadlockView> deadlocks) {}

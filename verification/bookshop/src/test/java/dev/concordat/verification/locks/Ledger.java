@@ -1,0 +1,68 @@
+package dev.concordat.verification.locks;
+
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactional;
+import java.util.List;
+import java.util.Objects;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
+
+/** A service with accounts, which can also begin transactions. */
+@RestController
+class Ledger {
+
+    static final String SCHEMA = "create table account as select id, 0 as balance from generate_series(0, 999) id;"
+            + " alter table account add primary key (id)";
+
+    private final JdbcTemplate jdbc;
+
+    Ledger(JdbcTemplate jdbc) {
+        this.jdbc = jdbc;
+    }
+
+    @Bean
+    static RestClient ledgerClient() {
+        return RestClient.create();
+    }
+
+    @PostMapping("/add/{id}")
+    @Transactional
+    public void add(@PathVariable int id) {
+        jdbc.update("update account set balance = balance + 1 where id = ?", id);
+    }
+
+    @GetMapping("/balance/{id}")
+    public int balance(@PathVariable int id) {
+        return Objects.requireNonNull(
+                jdbc.queryForObject("select balance from account where id = ?", Integer.class, id));
+    }
+
+    @PostMapping("/lock/{name}")
+    public void lock(@PathVariable String name) {
+        GlobalTransactionContext.lock(name);
+    }
+
+    @GlobalTransactional(locks = "'customer:' + #id")
+    public void forCustomer(int id, Runnable work) {
+        work.run();
+    }
+
+    @GlobalTransactional(locks = "#names", lockWait = "0s")
+    public void ifFree(List<String> names, Runnable work) {
+        work.run();
+    }
+
+    @GlobalTransactional(locks = "'customer:' + #customerId")
+    public void misspelt(int id) {}
+
+    @Transactional
+    public void locally(Runnable work) {
+        work.run();
+    }
+}
