@@ -113,6 +113,8 @@ public final class ZooKeeperRegistrar implements Registrar {
                         payload,
                         "registrationTimeUTC",
                         Instant.now().toEpochMilli(),
+                        "uriSpec",
+                        Map.of("parts", List.of(Map.of("value", entry.url().toString(), "variable", false))),
                         "serviceType",
                         "DYNAMIC"));
     }
@@ -138,12 +140,15 @@ public final class ZooKeeperRegistrar implements Registrar {
     public void remove(ServiceEntry entry) throws IOException, InterruptedException {
         ZooKeeper closing = session;
         session = null;
-        if (stores != null) {
-            stores.close();
-            stores = null;
-        }
-        if (closing != null) {
-            closing.close();
+        try {
+            if (closing != null) {
+                closing.close();
+            }
+        } finally {
+            if (stores != null) {
+                stores.close();
+                stores = null;
+            }
         }
     }
 }

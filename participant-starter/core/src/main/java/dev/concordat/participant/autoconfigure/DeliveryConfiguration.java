@@ -1,5 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.delivery.Delivery;
 import dev.concordat.participant.internal.initiator.OwnBranches;
@@ -46,6 +47,8 @@ class DeliveryConfiguration {
             LocalDatabases databases,
             ResourceRegistry resources,
             ConcordatProperties properties,
+            CoordinatorServiceProperties service,
+            ObjectProvider<CoordinatorClient> client,
             DeliveryProperties delivery,
             Identity identity,
             Environment environment) {
@@ -55,7 +58,10 @@ class DeliveryConfiguration {
                 () -> OwnAddress.of(
                         properties.participant().url(),
                         environment,
-                        () -> OwnAddress.hostTowards(properties.coordinator().urls())),
+                        () -> OwnAddress.hostTowards(
+                                service.isSet()
+                                        ? client.getObject().urls()
+                                        : properties.coordinator().urls())),
                 delivery.delivery() == DeliveryProperties.Mode.AUTO ? identity.life() : null,
                 properties.participant().leaseTtl());
     }
@@ -78,6 +84,7 @@ class DeliveryConfiguration {
     @Bean(LIFECYCLE)
     ParticipantLifecycle concordatParticipantLifecycle(
             ConfigurableApplicationContext context,
+            CoordinatorServiceProperties service,
             LocalDatabases databases,
             CoordinatorContact contact,
             ResourceRouter resource,
@@ -91,7 +98,7 @@ class DeliveryConfiguration {
             ObjectProvider<EnlistmentStatus> enlistment) {
         Duration interval = properties.recovery().interval();
         boolean unsettled =
-                identity.missing() != null || properties.coordinator().urls().isEmpty();
+                identity.missing() != null || (properties.coordinator().urls().isEmpty() && !service.isSet());
         if (unsettled && enlistment.stream().anyMatch(EnlistmentStatus::isImpossible)) {
             return new ParticipantLifecycle(context, databases, contact, () -> {}, () -> null, () -> {}, interval);
         }

@@ -143,6 +143,18 @@ class DiscoveryClientTest {
     }
 
     @Test
+    void workingNodeIsNotDroppedForADeadOne() {
+        first.behave(alone("n1"));
+        second.close();
+        registry.list(entry(first, OURS), entry(second, OURS));
+        CoordinatorClient client = client(List.of());
+        registry.list(entry(second, OURS));
+        awaitReads(client, registry.reads.get() + 2);
+
+        assertThat(client.urls()).contains(URI.create(first.url()));
+    }
+
+    @Test
     void serviceWithoutADiscoveryClientFailsWithTheRemedy() {
         assertThatThrownBy(() -> new NodeSources(beans)
                         .of("concordat.coordinator", "concordat", List.of(), "concordat", List.of(), null))

@@ -16,6 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -99,15 +100,17 @@ final class ClusterCheck {
 
     /**
      * Returns the found nodes that may be used. While a node in use describes its cluster, a new one must describe the
-     * same, so a stray registry entry neither decides transactions nor stops them. Blocks.
+     * same, so a stray registry entry neither decides transactions nor stops them. Nor is a working list
+     * exchanged for one without a working node, such as the entries that killed nodes leave behind. Blocks.
      */
     List<Endpoint> admit(List<Endpoint> used, List<Endpoint> found) {
         List<Endpoint> added =
                 found.stream().filter(node -> !used.contains(node)).toList();
-        Collection<NodeView> known = added.isEmpty() ? List.of() : read(used).values();
-        if (known.isEmpty()) {
+        Map<Endpoint, NodeView> working = added.isEmpty() && found.containsAll(used) ? Map.of() : read(used);
+        if (working.isEmpty()) {
             return found;
         }
+        Collection<NodeView> known = working.values();
         Map<Endpoint, NodeView> views = read(added);
         Set<Endpoint> foreign = new HashSet<>();
         views.forEach((node, view) -> known.stream()
@@ -123,9 +126,11 @@ final class ClusterCheck {
                     }
                 }));
         excluded = foreign;
-        return found.stream()
-                .filter(node -> used.contains(node) || (views.containsKey(node) && !foreign.contains(node)))
-                .toList();
+        Predicate<Endpoint> confirmed =
+                node -> working.containsKey(node) || (views.containsKey(node) && !foreign.contains(node));
+        return found.stream().anyMatch(confirmed)
+                ? found.stream().filter(confirmed.or(used::contains)).toList()
+                : used;
     }
 
     /** Returns why no request may be sent, or null. Never blocks; starts a check in the background if one is due. */
