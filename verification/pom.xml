@@ -28,6 +28,7 @@
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>bookshop</module>
+        <module>discovery</module>
         <module>chaos</module>
       </modules>
     </profile>

@@ -1,0 +1,83 @@
+package dev.concordat.verification.discovery;
+
+import dev.concordat.verification.support.Ports;
+import java.io.IOException;
+import java.util.Map;
+import org.apache.curator.test.InstanceSpec;
+import org.apache.curator.test.TestingServer;
+import org.jspecify.annotations.Nullable;
+
+/** Runs against Curator's test server, read by Spring Cloud Zookeeper. */
+class ZooKeeperIT extends RegistryContract {
+
+    @Override
+    Registry registry(Workspace workspace) {
+        return new Server(workspace);
+    }
+
+    /** One port serves TLS to the coordinators and plain connections to the services. */
+    private static final class Server implements Registry {
+
+        private final Workspace workspace;
+        private final int port = Ports.free();
+        private @Nullable TestingServer server;
+
+        Server(Workspace workspace) {
+            this.workspace = workspace;
+        }
+
+        @Override
+        public void start() throws Exception {
+            Map<String, Object> settings = Map.of(
+                    "clientPortAddress",
+                    "127.0.0.1",
+                    "admin.enableServer",
+                    "false",
+                    "serverCnxnFactory",
+                    "org.apache.zookeeper.server.NettyServerCnxnFactory",
+                    "authProvider.x509",
+                    "org.apache.zookeeper.server.auth.X509AuthenticationProvider",
+                    "client.portUnification",
+                    "true",
+                    "ssl.keyStore.location",
+                    workspace.file("server.pem"),
+                    "ssl.trustStore.location",
+                    workspace.file("ca.pem"));
+            server = new TestingServer(
+                    new InstanceSpec(workspace.newDirectory().toFile(), port, -1, -1, true, -1, -1, -1, settings),
+                    true);
+        }
+
+        @Override
+        public void stop() throws IOException {
+            if (server != null) {
+                server.close();
+                server = null;
+            }
+        }
+
+        @Override
+        public Map<String, String> coordinatorSettings() {
+            return Map.of(
+                    "concordat.discovery.type",
+                    "zookeeper",
+                    "concordat.discovery.endpoints",
+                    "127.0.0.1:" + port,
+                    "concordat.discovery.username",
+                    "concordat",
+                    "concordat.discovery.password",
+                    PASSWORD,
+                    "concordat.discovery.ssl-bundle",
+                    Workspace.BUNDLE);
+        }
+
+        @Override
+        public Map<String, String> serviceSettings() {
+            return Map.of(
+                    "spring.cloud.zookeeper.enabled",
+                    "true",
+                    "spring.cloud.zookeeper.connect-string",
+                    "127.0.0.1:" + port);
+        }
+    }
+}
