@@ -247,6 +247,7 @@
           <include>console.md</include>
           <include>contract.md</include>
           <include>deployment.md</include>
+          <include>discovery.md</include>
           <include>history.md</include>
           <include>limitations.md</include>
           <include>locks.md</include>
