@@ -25,6 +25,7 @@
       <modules>
         <module>stack</module>
         <module>e2e</module>
+        <module>kit</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>bookshop</module>

@@ -1,0 +1,38 @@
+package dev.concordat.test;
+
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.TransactionId;
+import java.util.List;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+
+/**
+ * A global transaction in which the test plays the calling service. Each call runs as a branch, whose writes stay
+ * invisible until {@link #commit()}. Not thread-safe.
+ */
+public interface CallerTransaction {
+
+    /** Returns the transaction's id. */
+    TransactionId id();
+
+    /** Makes later calls share one local transaction, so that they see each other's writes. */
+    CallerTransaction asConversation();
+
+    /** Returns an adapter that performs {@code MockMvc} requests as branches. */
+    MockMvcCalls mvc();
+
+    /** Returns an interceptor that makes the calls of a {@code RestClient} or {@code RestTemplate} branches. */
+    ClientHttpRequestInterceptor interceptor();
+
+    /** Returns the branches that successful calls have reported. */
+    List<BranchesHeader.Entry> branches();
+
+    /**
+     * Commits, and waits for phase two unless it is held. Faults scripted for the next commit do not apply.
+     *
+     * @throws dev.concordat.participant.GlobalTransactionAbortedException if a branch refused or the transaction was aborted before
+     */
+    void commit();
+
+    /** Aborts, and waits for phase two unless it is held. */
+    void abort();
+}

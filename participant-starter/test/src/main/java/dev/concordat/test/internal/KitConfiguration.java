@@ -1,0 +1,45 @@
+package dev.concordat.test.internal;
+
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.internal.initiator.OwnBranches;
+import dev.concordat.participant.internal.lifecycle.LocalDatabases;
+import dev.concordat.participant.internal.resource.ResourceRouter;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Primary;
+import org.springframework.core.env.Environment;
+
+/** Declares the kit's beans. It has no stereotype annotation, so that component scanning does not find it. */
+final class KitConfiguration {
+
+    @Bean
+    @Primary
+    ContextCoordinator concordatTestCoordinator(Environment environment) {
+        return new ContextCoordinator(environment.getProperty("concordat.cluster-id", "concordat"));
+    }
+
+    @Bean
+    DefaultTester concordatTester(ContextCoordinator own, ApplicationContext context) {
+        if (context.getBeanNamesForType(GlobalTransactionTemplate.class, false, false).length == 0) {
+            throw new IllegalStateException("@ConcordatTest needs the starter's auto-configuration, which slice tests"
+                    + " do not load. Use it with @SpringBootTest, and add the Concordat starter for your Spring Boot.");
+        }
+        return new DefaultTester(own.coordinator(), context);
+    }
+
+    @Bean
+    Leftovers concordatTestLeftovers(
+            ContextCoordinator own,
+            DefaultTester tester,
+            ObjectProvider<ResourceRouter> resources,
+            ObjectProvider<LocalDatabases> databases) {
+        return new Leftovers(own.coordinator(), tester, resources, databases);
+    }
+
+    /** An initiator normally commits its own branches without waiting for an order, which would bypass a held phase two. */
+    @Bean
+    OwnBranches concordatTestOwnBranches() {
+        return OwnBranches.NONE;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.concordat.test.internal;
+
+import dev.concordat.test.ConcordatTest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.test.context.ContextConfigurationAttributes;
+import org.springframework.test.context.ContextCustomizer;
+import org.springframework.test.context.ContextCustomizerFactory;
+import org.springframework.test.context.MergedContextConfiguration;
+import org.springframework.test.context.TestContextAnnotationUtils;
+
+/** Adds the kit to the context of a {@link ConcordatTest} class. */
+final class KitContextCustomizerFactory implements ContextCustomizerFactory {
+
+    @Override
+    public @Nullable ContextCustomizer createContextCustomizer(
+            Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
+        ConcordatTest annotation = TestContextAnnotationUtils.findMergedAnnotation(testClass, ConcordatTest.class);
+        return annotation == null ? null : new Customizer(annotation.stubbedCallees());
+    }
+
+    /** A record, because its equality is part of the key under which Spring caches the context. */
+    private record Customizer(boolean stubbedCallees) implements ContextCustomizer {
+
+        @Override
+        public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
+            ConfigurableEnvironment environment = context.getEnvironment();
+            Map<String, Object> properties = new HashMap<>();
+            properties.put("concordat.enabled", "true");
+            properties.put("concordat.participant.delivery", "auto");
+            properties.put("concordat.coordinator.service", "");
+            if (!environment.containsProperty("spring.application.name")
+                    && !environment.containsProperty("concordat.participant.name")) {
+                properties.put("concordat.participant.name", "application");
+            }
+            environment.getPropertySources().addFirst(new MapPropertySource("concordatTest", properties));
+
+            AnnotatedBeanDefinitionReader reader =
+                    new AnnotatedBeanDefinitionReader((BeanDefinitionRegistry) context.getBeanFactory(), environment);
+            reader.register(KitConfiguration.class);
+            if (stubbedCallees) {
+                reader.register(StubsConfiguration.class);
+            }
+        }
+    }
+}

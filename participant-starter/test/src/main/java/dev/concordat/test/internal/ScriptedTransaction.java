@@ -1,0 +1,142 @@
+package dev.concordat.test.internal;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.Vote;
+import dev.concordat.test.CallerTransaction;
+import dev.concordat.test.MockMvcCalls;
+import dev.concordat.test.internal.coordinator.Transactions;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
+import org.springframework.http.client.ClientHttpRequestInterceptor;
+import org.springframework.http.client.ClientHttpResponse;
+
+/** Plays the initiator of the wire contract: numbers the calls, collects their votes and requests the decision. */
+final class ScriptedTransaction implements CallerTransaction {
+
+    /** Long enough for a pause in a debugger. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
+
+    private final TransactionId id = Transactions.newId();
+    private final Transactions transactions;
+    private final ApplicationContext context;
+    private final Set<BranchesHeader.Entry> branches = new LinkedHashSet<>();
+    private PrepareMode prepare = PrepareMode.ON_RETURN;
+    private @Nullable AbortHeader rollbackOnly;
+    private int calls;
+
+    ScriptedTransaction(Transactions transactions, ApplicationContext context) {
+        this.transactions = transactions;
+        this.context = context;
+    }
+
+    @Override
+    public TransactionId id() {
+        return id;
+    }
+
+    @Override
+    public CallerTransaction asConversation() {
+        prepare = PrepareMode.ON_REQUEST;
+        return this;
+    }
+
+    @Override
+    public MockMvcCalls mvc() {
+        return new MockMvcBranches(this, context);
+    }
+
+    @Override
+    public ClientHttpRequestInterceptor interceptor() {
+        return (request, body, execution) -> {
+            request.getHeaders().set(TransactionHeader.NAME, nextHeader());
+            ClientHttpResponse response = execution.execute(request, body);
+            received(response.getStatusCode().value(), response.getHeaders()::getFirst);
+            return response;
+        };
+    }
+
+    String nextHeader() {
+        return new TransactionHeader(id, TIMEOUT, new BranchId(Integer.toString(++calls)))
+                .withPrepare(prepare)
+                .format();
+    }
+
+    /** Records the votes of a response. A failed call has rolled its work back and leaves nothing. */
+    void received(int status, Function<String, @Nullable String> headers) {
+        String abort = headers.apply(AbortHeader.NAME);
+        if (abort != null) {
+            rollbackOnly = AbortHeader.parse(abort);
+        }
+        if (status >= 400) {
+            return;
+        }
+        String listed = headers.apply(BranchesHeader.NAME);
+        if (listed == null) {
+            throw new AssertionError("The response has no " + BranchesHeader.NAME + " header, so the call did not run"
+                    + " as a branch. It must pass the starter's servlet filter: do not set addFilters = false.");
+        }
+        branches.addAll(BranchesHeader.parse(listed).branches());
+    }
+
+    @Override
+    public List<BranchesHeader.Entry> branches() {
+        return List.copyOf(branches);
+    }
+
+    @Override
+    public void commit() {
+        AbortHeader cause = branches.stream()
+                .filter(branch -> branch.vote() == Vote.REFUSED)
+                .map(branch ->
+                        new AbortHeader("vote-refused", Objects.requireNonNullElse(branch.cause(), "no cause given")))
+                .findFirst()
+                .orElse(rollbackOnly);
+        if (cause != null) {
+            abort();
+            throw new GlobalTransactionAbortedException(id, cause.reason(), cause.cause(), null);
+        }
+        try {
+            String reason = transactions
+                    .commit(id, new CommitRequest(null, requests(), null))
+                    .reason();
+            if (reason != null) {
+                throw new GlobalTransactionAbortedException(id, reason, "the coordinator decided to abort", null);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted during the commit of " + id, e);
+        }
+    }
+
+    @Override
+    public void abort() {
+        if (transactions.abort(id, requests()).reason() == null) {
+            throw new IllegalStateException("Cannot abort " + id + ", because it is committed");
+        }
+    }
+
+    private List<BranchRequest> requests() {
+        return branches.stream()
+                .map(branch -> new BranchRequest(
+                        branch.branch().value(),
+                        branch.participant().value(),
+                        branch.vote() == null ? null : branch.vote().wireName(),
+                        null,
+                        branch.instance()))
+                .toList();
+    }
+}

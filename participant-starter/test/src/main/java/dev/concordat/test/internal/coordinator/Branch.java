@@ -1,0 +1,104 @@
+package dev.concordat.test.internal.coordinator;
+
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchView;
+import dev.concordat.protocol.Decision;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import org.jspecify.annotations.Nullable;
+
+/** A branch with its vote and the progress of phase two. Thread-safe. */
+final class Branch {
+
+    private final BranchRequest request;
+    private @Nullable Vote vote;
+    private @Nullable String result;
+    private @Nullable String lastError;
+    private int attempts;
+
+    Branch(BranchRequest request) {
+        this.request = new BranchRequest(
+                new BranchId(Problem.required(request.branch(), "branch")).value(),
+                new ParticipantName(Problem.required(request.participant(), "participant")).value(),
+                request.vote(),
+                null,
+                request.instance());
+        this.vote = request.vote() == null ? null : Vote.fromWire(request.vote());
+        if (request.callback() != null) {
+            throw Problem.invalid("The in-memory coordinator sends no callbacks. Let the participant poll.");
+        }
+    }
+
+    String id() {
+        return request.branch();
+    }
+
+    String participant() {
+        return request.participant();
+    }
+
+    /** Returns the instance that holds the local transaction open, if any. */
+    @Nullable
+    String instance() {
+        return request.instance();
+    }
+
+    synchronized @Nullable Vote vote() {
+        return vote;
+    }
+
+    /** Records a vote, unless the branch already has one. */
+    synchronized void voted(@Nullable Vote given) {
+        vote = vote == null ? given : vote;
+    }
+
+    boolean agreesWith(Branch other) {
+        Vote mine = vote();
+        Vote theirs = other.vote();
+        return participant().equals(other.participant()) && (mine == null || theirs == null || mine == theirs);
+    }
+
+    /** Whether the branch has yet to acknowledge the decision. */
+    synchronized boolean isOpen() {
+        return vote != Vote.READ_ONLY && vote != Vote.REFUSED && !"done".equals(result);
+    }
+
+    /** Whether the decision must be sent, or sent again. A hazard is not retried. */
+    synchronized boolean needsOrder() {
+        return isOpen() && !"hazard".equals(result);
+    }
+
+    synchronized boolean awaitsFirstAttempt() {
+        return isOpen() && attempts == 0;
+    }
+
+    synchronized void attempted(String outcome, @Nullable String detail) {
+        attempts++;
+        result = outcome;
+        lastError = outcome.equals("done") ? null : detail;
+    }
+
+    synchronized BranchView view(@Nullable Decision decision) {
+        return new BranchView(
+                id(),
+                participant(),
+                vote == null ? null : vote.wireName(),
+                state(decision),
+                attempts,
+                lastError,
+                null,
+                null,
+                instance());
+    }
+
+    private String state(@Nullable Decision decision) {
+        if ("done".equals(result) || vote == Vote.REFUSED) {
+            return decision == Decision.COMMIT ? "committed" : "aborted";
+        }
+        if ("hazard".equals(result)) {
+            return "hazard";
+        }
+        return vote == null ? "enlisted" : vote.wireName();
+    }
+}

@@ -1,0 +1,82 @@
+package dev.concordat.test.internal.coordinator;
+
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** A coordinator without a log, on a free loopback port. Participants poll it; it sends no callbacks. Thread-safe. */
+public final class InMemoryCoordinator implements AutoCloseable {
+
+    private final String cluster;
+    private final Faults faults = new Faults();
+    private final Transactions transactions;
+    private final ExecutorService threads;
+    private final HttpServer server;
+
+    /** Starts a coordinator of the given cluster. */
+    public InMemoryCoordinator(String cluster) {
+        this.cluster = cluster;
+        CustomizableThreadFactory factory = new CustomizableThreadFactory("concordat-test-");
+        factory.setDaemon(true);
+        threads = Executors.newCachedThreadPool(factory);
+        Leases leases = new Leases(cluster);
+        Orders orders = new Orders(cluster, leases);
+        transactions = new Transactions(new Dispatcher(leases, orders, faults, threads), faults);
+
+        Router router = new Router();
+        new TransactionRoutes(transactions, faults).addTo(router);
+        new ParticipantRoutes(leases, orders, transactions).addTo(router);
+        new Locks(transactions).addTo(router);
+        server = serve(router, threads);
+    }
+
+    private static HttpServer serve(Router router, Executor threads) {
+        // Otherwise Nagle's algorithm delays each response by 40 ms.
+        System.getProperties().putIfAbsent("sun.net.httpserver.nodelay", "true");
+        try {
+            HttpServer server =
+                    HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), 0), 0);
+            server.createContext("/", router);
+            server.setExecutor(threads);
+            // The server's own thread inherits the daemon flag, so a cached context does not keep the JVM alive.
+            CompletableFuture.runAsync(server::start, threads).join();
+            return server;
+        } catch (IOException e) {
+            throw new UncheckedIOException("Could not start the in-memory coordinator on loopback", e);
+        }
+    }
+
+    /** Returns the base URL. */
+    public URI url() {
+        return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    }
+
+    /** Returns the cluster id. */
+    public String cluster() {
+        return cluster;
+    }
+
+    /** Returns the scripted faults. */
+    public Faults faults() {
+        return faults;
+    }
+
+    /** Returns the transactions. */
+    public Transactions transactions() {
+        return transactions;
+    }
+
+    @Override
+    public void close() {
+        server.stop(0);
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,137 @@
+package dev.concordat.test.internal.coordinator;
+
+import dev.concordat.protocol.BeginRequest;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.LockView;
+import dev.concordat.protocol.TimedLockRequest;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.TransactionLocksView;
+import dev.concordat.protocol.TransactionView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Transaction locks and timed locks. Waiters are not queued, and a deadlock ends when a wait does. Thread-safe. */
+final class Locks {
+
+    private final Transactions transactions;
+    private final Map<String, LockView> locks = new HashMap<>();
+    private long tokens;
+
+    Locks(Transactions transactions) {
+        this.transactions = transactions;
+    }
+
+    void addTo(Router router) {
+        router.add(
+                "PUT",
+                "/v1/transactions/*/locks",
+                request -> Response.ok(acquire(
+                        TransactionId.parse(request.variable(1)), request.body(TransactionLocksRequest.class))));
+        router.add(
+                "PUT",
+                "/v1/locks/*",
+                request -> Response.ok(
+                        acquire(new LockName(request.variable(1)).value(), request.body(TimedLockRequest.class))));
+        router.add(
+                "GET",
+                "/v1/locks/*",
+                request -> Response.ok(held(request.variable(1))
+                        .orElseThrow(() -> new Problem(404, "lock-not-held", "The lock is free."))));
+        router.add("DELETE", "/v1/locks/*", request -> {
+            release(request.variable(1), Long.parseLong(Problem.required(request.parameter("token"), "token")));
+            return new Response(204, null);
+        });
+    }
+
+    private TransactionLocksView acquire(TransactionId id, TransactionLocksRequest request) {
+        List<String> names = Problem.required(request.names(), "names").stream()
+                .map(name -> new LockName(name).value())
+                .toList();
+        transactions.begin(id, new BeginRequest(request.name(), request.timeout()));
+        if (!Wait.until(Objects.requireNonNullElse(request.maxWait(), Duration.ZERO), () -> tryAcquire(id, names))) {
+            throw Problem.conflict("lock-held", "Another holder has one of the locks " + names + ".");
+        }
+        return new TransactionLocksView(
+                id.value(),
+                Objects.requireNonNullElseGet(transactions.get(id).view().deadline(), Instant::now),
+                names.stream().flatMap(name -> held(name).stream()).toList());
+    }
+
+    private synchronized boolean tryAcquire(TransactionId id, List<String> names) {
+        TransactionView view = transactions.get(id).view();
+        if (view.reason() != null) {
+            throw new Problem(409, "transaction-aborted", "The transaction is aborted.", view.reason());
+        }
+        if (view.decision() != null) {
+            throw Problem.conflict("transaction-committed", "The transaction is committed.");
+        }
+        if (names.stream().flatMap(name -> held(name).stream()).anyMatch(lock -> !id.value()
+                .equals(lock.transaction()))) {
+            return false;
+        }
+        names.forEach(name -> locks.computeIfAbsent(
+                name, key -> new LockView(name, null, id.value(), null, ++tokens, Instant.now(), null, null)));
+        return true;
+    }
+
+    private LockView acquire(String name, TimedLockRequest request) {
+        AtomicReference<@Nullable LockView> acquired = new AtomicReference<>();
+        Wait.until(Objects.requireNonNullElse(request.maxWait(), Duration.ZERO), () -> {
+            acquired.set(tryAcquire(name, request));
+            return acquired.get() != null;
+        });
+        LockView lock = acquired.get();
+        if (lock == null) {
+            throw Problem.conflict("lock-held", "Another holder has the lock '" + name + "'.");
+        }
+        return lock;
+    }
+
+    private synchronized @Nullable LockView tryAcquire(String name, TimedLockRequest request) {
+        String holder = Problem.required(request.holder(), "holder");
+        Instant expiry = Instant.now().plus(Problem.required(request.ttl(), "ttl"));
+        LockView before = held(name).orElse(null);
+        if (before == null && request.token() != null) {
+            throw Problem.conflict("lock-lost", "The lock '" + name + "' has ended.");
+        }
+        if (before != null
+                && !(holder.equals(before.holder())
+                        && (request.token() == null || request.token().equals(before.token())))) {
+            return null;
+        }
+        LockView lock = before == null
+                ? new LockView(name, holder, null, null, ++tokens, Instant.now(), expiry, null)
+                : new LockView(name, holder, null, null, before.token(), before.acquiredAt(), expiry, null);
+        locks.put(name, lock);
+        return lock;
+    }
+
+    private synchronized void release(String name, long token) {
+        LockView lock = held(name).orElse(null);
+        if (lock != null && (lock.holder() == null || !Objects.equals(lock.token(), token))) {
+            throw Problem.conflict("lock-held", "Another holder has the lock '" + name + "'.");
+        }
+        locks.remove(name);
+    }
+
+    private synchronized Optional<LockView> held(String name) {
+        return Optional.ofNullable(locks.computeIfPresent(name, (key, lock) -> hasEnded(lock) ? null : lock));
+    }
+
+    private boolean hasEnded(LockView lock) {
+        if (lock.transaction() == null) {
+            return Instant.now().isAfter(Objects.requireNonNull(lock.expiresAt()));
+        }
+        String status =
+                transactions.get(TransactionId.parse(lock.transaction())).view().status();
+        return status.equals("committed") || status.equals("aborted");
+    }
+}

@@ -1,0 +1,106 @@
+package dev.concordat.test.internal.coordinator;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpHandler;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonException;
+import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Dispatches HTTP requests to handlers by method and path, and converts JSON bodies. */
+final class Router implements HttpHandler {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Router.class);
+
+    private final List<Route> routes = new ArrayList<>();
+
+    @FunctionalInterface
+    interface Handler {
+        Response handle(Request request) throws InterruptedException;
+    }
+
+    private record Route(String method, Pattern path, Handler handler) {}
+
+    /** The path variables, the query and the body of a request. */
+    record Request(MatchResult path, @Nullable String query, String json) {
+
+        @Nullable
+        String parameter(String name) {
+            return Stream.of(String.valueOf(query).split("&"))
+                    .filter(pair -> pair.startsWith(name + "="))
+                    .map(pair -> pair.substring(name.length() + 1))
+                    .findFirst()
+                    .orElse(null);
+        }
+
+        /** Returns the segment that matched a {@code *}, counted from 1. */
+        String variable(int number) {
+            return URLDecoder.decode(path.group(number).replace("+", "%2B"), StandardCharsets.UTF_8);
+        }
+
+        <T> T body(Class<T> type) {
+            return Json.wire().read(json.isBlank() ? "{}" : json, type);
+        }
+    }
+
+    /** Adds a route before the server starts. A {@code *} in the path matches one segment. */
+    void add(String method, String path, Handler handler) {
+        routes.add(new Route(method, Pattern.compile(path.replace("*", "([^/]+)")), handler));
+    }
+
+    @Override
+    public void handle(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            send(exchange, respond(exchange));
+        } catch (InterruptedException closing) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Response respond(HttpExchange exchange) throws IOException, InterruptedException {
+        String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
+        String path = exchange.getRequestURI().getRawPath();
+        try {
+            for (Route route : routes) {
+                Matcher matcher = route.path().matcher(path);
+                if (route.method().equals(exchange.getRequestMethod()) && matcher.matches()) {
+                    return route.handler()
+                            .handle(new Request(
+                                    matcher.toMatchResult(),
+                                    exchange.getRequestURI().getQuery(),
+                                    body));
+                }
+            }
+            throw new Problem(404, "not-found", "The in-memory coordinator does not serve " + path + ".");
+        } catch (Problem problem) {
+            return problem.response();
+        } catch (JsonException | IllegalArgumentException e) {
+            return Problem.invalid(String.valueOf(e.getMessage())).response();
+        } catch (RuntimeException e) {
+            LOG.error("The in-memory coordinator failed, path={}", path, e);
+            return new Problem(500, "internal-error", e.toString()).response();
+        }
+    }
+
+    private static void send(HttpExchange exchange, Response response) throws IOException {
+        if (response.body() == null) {
+            exchange.sendResponseHeaders(response.status(), -1);
+            return;
+        }
+        byte[] body = Json.wire().writeBytes(response.body());
+        exchange.getResponseHeaders()
+                .set("Content-Type", response.status() < 400 ? "application/json" : "application/problem+json");
+        exchange.sendResponseHeaders(response.status(), body.length);
+        exchange.getResponseBody().write(body);
+    }
+}

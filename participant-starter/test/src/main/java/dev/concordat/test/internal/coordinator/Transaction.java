@@ -1,0 +1,132 @@
+package dev.concordat.test.internal.coordinator;
+
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.Decision;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.Vote;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** A global transaction: its branches and its decision, which never changes. Thread-safe. */
+final class Transaction {
+
+    private final TransactionId id;
+    private final @Nullable String name;
+    private final @Nullable Instant deadline;
+    private final Instant createdAt = Instant.now();
+    private final Map<String, Branch> branches = new LinkedHashMap<>();
+    private @Nullable Decision decision;
+    private @Nullable AbortReason reason;
+    private @Nullable Instant decidedAt;
+
+    Transaction(TransactionId id, @Nullable String name, @Nullable Instant deadline) {
+        this.id = id;
+        this.name = name;
+        this.deadline = deadline;
+    }
+
+    TransactionId id() {
+        return id;
+    }
+
+    boolean isOverdue() {
+        return deadline != null && Instant.now().isAfter(deadline);
+    }
+
+    synchronized @Nullable Decision decision() {
+        return decision;
+    }
+
+    synchronized List<Branch> branches() {
+        return List.copyOf(branches.values());
+    }
+
+    /** Adds a branch, and returns false if it was there already. */
+    synchronized boolean enlist(Branch branch) {
+        if (decision != null) {
+            throw Problem.conflict("transaction-decided", "The transaction is already decided.");
+        }
+        boolean isNew = !branches.containsKey(branch.id());
+        merge(List.of(branch));
+        return isNew;
+    }
+
+    /** Adds the branches of a commit or an abort. After the decision it only checks them against a commit. */
+    synchronized void merge(List<Branch> listed) {
+        if (decision == Decision.ABORT) {
+            return;
+        }
+        Map<String, Branch> merged = new LinkedHashMap<>(branches);
+        for (Branch branch : listed) {
+            Branch known = merged.putIfAbsent(branch.id(), branch);
+            if (known == null ? decision != null : !known.agreesWith(branch)) {
+                throw Problem.conflict("branch-conflict", "Branch " + branch.id() + " contradicts an earlier request.");
+            }
+        }
+        if (merged.size() > Limits.MAX_BRANCHES) {
+            throw new Problem(413, "too-large", "A transaction has at most " + Limits.MAX_BRANCHES + " branches.");
+        }
+        branches.putAll(merged);
+        listed.forEach(
+                branch -> Objects.requireNonNull(branches.get(branch.id())).voted(branch.vote()));
+    }
+
+    /** Decides to abort for the reason, or to commit without one. Returns false if the transaction was decided before. */
+    synchronized boolean decide(@Nullable AbortReason abort) {
+        if (decision != null) {
+            return false;
+        }
+        decision = abort == null ? Decision.COMMIT : Decision.ABORT;
+        reason = abort;
+        decidedAt = Instant.now();
+        return true;
+    }
+
+    /** Returns the outcome of a branch. A branch that a commit does not list is aborted. */
+    synchronized Outcome outcome(String branch, @Nullable String participant) {
+        if (decision == null) {
+            return Outcome.PENDING;
+        }
+        Branch listed = branches.get(branch);
+        return decision == Decision.COMMIT
+                        && listed != null
+                        && listed.vote() == Vote.PREPARED
+                        && (participant == null || participant.equals(listed.participant()))
+                ? Outcome.COMMIT
+                : Outcome.ABORT;
+    }
+
+    synchronized TransactionView view() {
+        return new TransactionView(
+                id.value(),
+                name,
+                status(),
+                decision == null ? null : decision.wireName(),
+                reason == null ? null : reason.wireName(),
+                createdAt,
+                deadline,
+                decidedAt,
+                null,
+                branches.values().stream().map(branch -> branch.view(decision)).toList(),
+                List.of(),
+                null);
+    }
+
+    private String status() {
+        if (decision == null) {
+            return "active";
+        }
+        boolean open = branches.values().stream().anyMatch(Branch::isOpen);
+        if (decision == Decision.COMMIT) {
+            return open ? "committing" : "committed";
+        }
+        return open ? "aborting" : "aborted";
+    }
+}

@@ -1,0 +1,114 @@
+package dev.concordat.test.internal.coordinator;
+
+import dev.concordat.protocol.AbortRequest;
+import dev.concordat.protocol.BeginRequest;
+import dev.concordat.protocol.BranchOutcome;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
+import dev.concordat.protocol.CommitsResponse;
+import dev.concordat.protocol.GroupedAnswer;
+import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.OutcomesRequest;
+import dev.concordat.protocol.OutcomesResponse;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** Serves the routes that begin, decide and query transactions. */
+final class TransactionRoutes {
+
+    /** The starter cannot read a decision from this, and reports an unknown outcome without using up its retry budget. */
+    private static final Response LOST = Response.ok(Map.of("detail", "the test kit lost the response"));
+
+    private final Transactions transactions;
+    private final Faults faults;
+
+    TransactionRoutes(Transactions transactions, Faults faults) {
+        this.transactions = transactions;
+        this.faults = faults;
+    }
+
+    void addTo(Router router) {
+        router.add(
+                "POST",
+                "/v1/transactions",
+                request ->
+                        new Response(201, transactions.begin(Transactions.newId(), request.body(BeginRequest.class))));
+        router.add(
+                "GET",
+                "/v1/transactions/*",
+                request -> Response.ok(transactions.get(id(request)).view()));
+        router.add("POST", "/v1/transactions/*/branches", this::enlist);
+        router.add(
+                "POST", "/v1/transactions/*/commit", request -> commit(id(request), request.body(CommitRequest.class)));
+        router.add("POST", "/v1/transactions/*/abort", this::abort);
+        router.add("POST", "/v1/commits", this::commitAll);
+        router.add("POST", "/v1/outcomes", this::outcomes);
+    }
+
+    private static TransactionId id(Router.Request request) {
+        return TransactionId.parse(request.variable(1));
+    }
+
+    private Response enlist(Router.Request request) {
+        Transaction transaction = transactions.get(id(request));
+        boolean isNew = transaction.enlist(new Branch(request.body(BranchRequest.class)));
+        return new Response(isNew ? 201 : 200, transaction.view());
+    }
+
+    private Response commit(TransactionId id, CommitRequest request) throws InterruptedException {
+        // The starter repeats a commit in order to wait for its completion; that is not the next commit.
+        Faults.Commit fault = transactions.isDecided(id) ? null : faults.nextCommit();
+        if (fault == Faults.Commit.LOSE_REQUEST) {
+            return LOST;
+        }
+        TransactionView view = fault == Faults.Commit.ABORT
+                ? transactions.abort(id, request.branches())
+                : transactions.commit(id, request);
+        if (fault == Faults.Commit.LOSE_RESPONSE) {
+            return LOST;
+        }
+        if (view.reason() != null) {
+            throw new Problem(409, "transaction-aborted", "The transaction is aborted.", view.reason());
+        }
+        return Response.ok(view);
+    }
+
+    private Response commitAll(Router.Request request) throws InterruptedException {
+        List<GroupedAnswer> answers = new ArrayList<>();
+        for (GroupedCommit one : request.body(CommitsRequest.class).commits()) {
+            Response response;
+            try {
+                response =
+                        commit(TransactionId.parse(one.transaction()), new CommitRequest(null, one.branches(), null));
+            } catch (Problem problem) {
+                response = problem.response();
+            }
+            answers.add(
+                    new GroupedAnswer(one.transaction(), response.status(), Objects.requireNonNull(response.body())));
+        }
+        return Response.ok(new CommitsResponse(answers));
+    }
+
+    private Response abort(Router.Request request) {
+        TransactionView view =
+                transactions.abort(id(request), request.body(AbortRequest.class).branches());
+        if (view.reason() == null) {
+            throw Problem.conflict("transaction-committed", "The transaction is committed.");
+        }
+        return Response.ok(view);
+    }
+
+    private Response outcomes(Router.Request request) {
+        return Response.ok(new OutcomesResponse(request.body(OutcomesRequest.class).inquiries().stream()
+                .map(inquiry -> new BranchOutcome(
+                        inquiry.transaction(),
+                        inquiry.branch(),
+                        transactions.inquire(inquiry).wireName()))
+                .toList()));
+    }
+}

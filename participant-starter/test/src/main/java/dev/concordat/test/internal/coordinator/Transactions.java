@@ -1,0 +1,144 @@
+package dev.concordat.test.internal.coordinator;
+
+import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BeginRequest;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.Decision;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.TransactionView;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import org.jspecify.annotations.Nullable;
+
+/** Decides transactions. Unlike a real coordinator it forgets none, and responds only after trying phase two. Thread-safe. */
+public final class Transactions {
+
+    private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(60);
+
+    /** Shorter than the starter's request timeout and abort budget. */
+    private static final Duration COMMIT_WAIT = Duration.ofSeconds(4);
+
+    private static final Duration ABORT_WAIT = Duration.ofMillis(1_500);
+
+    private final Map<TransactionId, Transaction> all = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Dispatcher dispatcher;
+    private final Faults faults;
+
+    Transactions(Dispatcher dispatcher, Faults faults) {
+        this.dispatcher = dispatcher;
+        this.faults = faults;
+    }
+
+    /** Returns a new transaction id. */
+    public static TransactionId newId() {
+        byte[] random = new byte[TransactionId.RANDOM_BYTES];
+        ThreadLocalRandom.current().nextBytes(random);
+        return TransactionId.of(System.currentTimeMillis(), random);
+    }
+
+    TransactionView begin(TransactionId id, BeginRequest request) {
+        Duration timeout = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
+        return all.computeIfAbsent(
+                        id,
+                        key -> new Transaction(id, request.name(), Instant.now().plus(timeout)))
+                .view();
+    }
+
+    Transaction get(TransactionId id) {
+        Transaction transaction = all.get(id);
+        if (transaction == null) {
+            throw new Problem(404, "transaction-unknown", "The transaction " + id + " is unknown.");
+        }
+        if (transaction.isOverdue()) {
+            decide(transaction, AbortReason.DEADLINE_PASSED);
+        }
+        return transaction;
+    }
+
+    boolean isDecided(TransactionId id) {
+        return all.containsKey(id) && get(id).decision() != null;
+    }
+
+    private Transaction getOrCreate(TransactionId id) {
+        all.computeIfAbsent(id, key -> new Transaction(key, null, null));
+        return get(id);
+    }
+
+    /** Decides to commit if all branches agree, and returns the transaction with either decision. */
+    public TransactionView commit(TransactionId id, CommitRequest request) throws InterruptedException {
+        List<Branch> branches = branches(request.branches());
+        Transaction transaction = request.branches() == null ? get(id) : getOrCreate(id);
+        transaction.merge(branches);
+        if (transaction.decision() == null) {
+            Duration limit = Objects.requireNonNullElse(request.timeout(), DEFAULT_TIMEOUT);
+            decide(transaction, dispatcher.collectVotes(transaction, limit));
+        }
+        return afterPhaseTwo(transaction, COMMIT_WAIT);
+    }
+
+    /** Decides to abort unless the transaction is committed, and returns the transaction with either decision. */
+    public TransactionView abort(TransactionId id, @Nullable List<BranchRequest> listed) {
+        List<Branch> branches = branches(listed);
+        Transaction transaction = getOrCreate(id);
+        if (transaction.decision() == null) {
+            transaction.merge(branches);
+            decide(transaction, AbortReason.REQUESTED);
+        }
+        return afterPhaseTwo(transaction, ABORT_WAIT);
+    }
+
+    /** Returns the outcome of a branch. An expired inquiry aborts an undecided transaction. */
+    public Outcome inquire(Inquiry inquiry) {
+        TransactionId id = TransactionId.parse(Problem.required(inquiry.transaction(), "transaction"));
+        if (Boolean.TRUE.equals(inquiry.expired())) {
+            decide(getOrCreate(id), AbortReason.IN_DOUBT_INQUIRY);
+        }
+        return faults.isHolding() || !all.containsKey(id)
+                ? Outcome.PENDING
+                : get(id).outcome(inquiry.branch(), inquiry.participant());
+    }
+
+    /** Returns all transactions, oldest first. */
+    public List<TransactionView> views() {
+        return snapshot().stream().map(Transaction::view).toList();
+    }
+
+    /** Counts the branches of a participant that have yet to acknowledge a decision. */
+    long openBranches(String participant) {
+        return snapshot().stream()
+                .flatMap(transaction -> transaction.branches().stream())
+                .filter(branch -> branch.participant().equals(participant) && branch.isOpen())
+                .count();
+    }
+
+    private List<Transaction> snapshot() {
+        return List.copyOf(all.values());
+    }
+
+    private void decide(Transaction transaction, @Nullable AbortReason abort) {
+        if (transaction.decide(abort)) {
+            dispatcher.deliver(transaction, abort == null ? Decision.COMMIT : Decision.ABORT);
+        }
+    }
+
+    /** Waits for one attempt per branch, so that a test sees the outcome in its databases as soon as the call returns. */
+    private TransactionView afterPhaseTwo(Transaction transaction, Duration limit) {
+        Wait.until(
+                limit,
+                () -> faults.isHolding() || transaction.branches().stream().noneMatch(Branch::awaitsFirstAttempt));
+        return transaction.view();
+    }
+
+    private static List<Branch> branches(@Nullable List<BranchRequest> listed) {
+        return listed == null ? List.of() : listed.stream().map(Branch::new).toList();
+    }
+}

@@ -1,0 +1,367 @@
+package dev.concordat.verification.kit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.protocol.AbortRequest;
+import dev.concordat.protocol.BeginRequest;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.BranchResult;
+import dev.concordat.protocol.CommitRequest;
+import dev.concordat.protocol.CommitsRequest;
+import dev.concordat.protocol.GroupedCommit;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.LeaseRequest;
+import dev.concordat.protocol.Limits;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.OutcomesRequest;
+import dev.concordat.protocol.PollRequest;
+import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.TimedLockRequest;
+import dev.concordat.protocol.TransactionLocksRequest;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonValue;
+import dev.concordat.test.internal.coordinator.Transactions;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The part of the wire contract that the starter relies on. Both coordinators must pass it. */
+abstract class CoordinatorContract {
+
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+
+    private final String id = Transactions.newId().value();
+    private final String path = "/v1/transactions/" + id;
+    private final String participant = "p" + id.toLowerCase(Locale.ROOT);
+    private final String lease = "/v1/participants/" + participant + "/instances/i-1";
+
+    abstract URI url();
+
+    record Reply(int status, JsonValue body) {
+        String text(String field) {
+            return body.path(field).asString("");
+        }
+
+        String problem() {
+            return (status + " " + ProblemType.slugOf(text("type")) + " " + text("reason")).strip();
+        }
+    }
+
+    @BeforeEach
+    void register() {
+        Reply reply = send("PUT", lease, new LeaseRequest(null, Duration.ofMinutes(1), "i-1", null));
+
+        assertThat(reply.text("cluster")).isEqualTo(RealCoordinator.CLUSTER);
+        assertThat(reply.text("channel")).isEqualTo("i-1");
+    }
+
+    @Test
+    void commitIsDeliveredUntilItIsDone() {
+        var reply = commitAsync(branch("1", "prepared"), branch("2", "read-only"));
+
+        execute("commit", "retry");
+        assertThat(reply.join().status()).isEqualTo(200);
+        assertThat(send("GET", path, null).text("status")).isEqualTo("committing");
+        assertThat(listed().path("inDoubt").asInt(-1)).isOne();
+        execute("commit", "done");
+
+        awaitStatus("committed");
+        assertThat(states()).containsExactly("committed", "read-only");
+        assertThat(listed().path("inDoubt").asInt(-1)).isZero();
+    }
+
+    @Test
+    void commitIsFinal() {
+        var reply = commitAsync(branch("1", "prepared"));
+        execute("commit", "done");
+        assertThat(reply.join().text("decision")).isEqualTo("commit");
+
+        assertThat(commit(branch("1", "prepared")).text("decision")).isEqualTo("commit");
+        assertThat(commit(branch("1", "prepared"), branch("2", "prepared")).problem())
+                .isEqualTo("409 branch-conflict");
+        assertThat(send("POST", path + "/abort", Map.of()).problem()).isEqualTo("409 transaction-committed");
+        assertThat(send("POST", path + "/branches", branch("3", "prepared")).problem())
+                .isEqualTo("409 transaction-decided");
+        assertThat(outcome("1", true, participant)).isEqualTo("commit");
+        assertThat(outcome("1", false, "another")).isEqualTo("abort");
+        assertThat(outcome("9", false, participant)).isEqualTo("abort");
+    }
+
+    @Test
+    void abortIsDeliveredAndFinal() {
+        var reply =
+                async(() -> send("POST", path + "/abort", new AbortRequest("no", List.of(branch("1", "prepared")))));
+        execute("abort", "done");
+
+        assertThat(reply.join().text("decision")).isEqualTo("abort");
+        awaitStatus("aborted");
+        assertThat(commit(branch("1", "prepared")).problem()).isEqualTo("409 transaction-aborted requested");
+        assertThat(outcome("1", false, participant)).isEqualTo("abort");
+    }
+
+    @Test
+    void onlyAnExpiredInquiryAbortsAnUnknownTransaction() {
+        assertThat(outcome("1", false, participant)).isEqualTo("pending");
+        assertThat(send("GET", path, null).problem()).isEqualTo("404 transaction-unknown");
+        assertThat(send("POST", path + "/commit", Map.of()).problem()).isEqualTo("404 transaction-unknown");
+
+        assertThat(outcome("1", true, participant)).isEqualTo("abort");
+        assertThat(commit(branch("1", "prepared")).problem()).isEqualTo("409 transaction-aborted in-doubt-inquiry");
+    }
+
+    @Test
+    void heldBranchVotesBeforeTheCommit() {
+        var reply = commitAsync(new BranchRequest("1", participant, null, null, "i-1"));
+
+        assertThat(execute("prepare", "prepared").path("instance").asString("")).isEqualTo("i-1");
+        execute("commit", "done");
+
+        assertThat(reply.join().text("decision")).isEqualTo("commit");
+    }
+
+    @Test
+    void refusedVoteAborts() {
+        var reply = commitAsync(new BranchRequest("1", participant, null, null, "i-1"));
+
+        execute("prepare", "refused");
+
+        assertThat(reply.join().problem()).isEqualTo("409 transaction-aborted vote-refused");
+    }
+
+    @Test
+    void missingHolderAborts() {
+        var reply = commitAsync(new BranchRequest("1", participant, null, null, "gone"));
+
+        execute("abort", "done");
+
+        assertThat(reply.join().problem()).isEqualTo("409 transaction-aborted participant-unreachable");
+    }
+
+    @Test
+    void hazardKeepsTheTransactionCommitting() {
+        var reply = commitAsync(branch("1", "prepared"));
+
+        execute("commit", "hazard");
+
+        assertThat(reply.join().text("status")).isEqualTo("committing");
+        await().untilAsserted(() -> assertThat(states()).containsExactly("hazard"));
+    }
+
+    @Test
+    void groupedCommitsAreDecidedSeparately() {
+        String aborted = Transactions.newId().value();
+        send("POST", "/v1/transactions/" + aborted + "/abort", Map.of());
+        List<BranchRequest> branches = List.of(branch("1", "read-only"));
+
+        Reply reply = send(
+                "POST",
+                "/v1/commits",
+                new CommitsRequest(
+                        List.of(new GroupedCommit(id, branches, null), new GroupedCommit(aborted, branches, null))));
+
+        assertThat(reply.body().path("answers").valueStream().map(answer -> answer.path("status")
+                        .asInt(0)))
+                .containsExactly(200, 409);
+    }
+
+    @Test
+    void begunTransactionCollectsBranches() {
+        Reply begun = send("POST", "/v1/transactions", new BeginRequest("order", null));
+        String own = "/v1/transactions/" + begun.text("transaction");
+
+        assertThat(begun.status()).isEqualTo(201);
+        assertThat(begun.text("status")).isEqualTo("active");
+        assertThat(send("POST", own + "/branches", branch("1", "read-only")).status())
+                .isEqualTo(201);
+        assertThat(send("POST", own + "/branches", branch("1", "read-only")).status())
+                .isEqualTo(200);
+        assertThat(send("POST", own + "/branches", branch("1", "prepared")).problem())
+                .isEqualTo("409 branch-conflict");
+        assertThat(send("POST", own + "/commit", Map.of()).text("status")).isEqualTo("committed");
+    }
+
+    @Test
+    void deregistrationRemovesTheInstance() {
+        assertThat(listed().path("instances").path(0).path("up").asBoolean(false))
+                .isTrue();
+
+        assertThat(send("DELETE", lease, null).status()).isEqualTo(204);
+
+        assertThat(listed().path("instances").path(0).path("up").asBoolean(false))
+                .isFalse();
+    }
+
+    @Test
+    void transactionLockLastsUntilPhaseTwoIsDone() {
+        String other = "/v1/transactions/" + Transactions.newId() + "/locks";
+        long token = lock(path + "/locks", null)
+                .body()
+                .path("locks")
+                .path(0)
+                .path("token")
+                .asLong(-1);
+        assertThat(lock(path + "/locks", null).status()).isEqualTo(200);
+        assertThat(lock(other, Duration.ofMillis(50)).problem()).isEqualTo("409 lock-held");
+
+        var waiter = async(() -> lock(other, Duration.ofSeconds(20)));
+        var reply = commitAsync(branch("1", "prepared"));
+        execute("commit", "retry");
+        assertThat(reply.join().status()).isEqualTo(200);
+        assertThat(send("GET", "/v1/locks/" + id, null).text("transaction")).isEqualTo(id);
+        execute("commit", "done");
+
+        assertThat(waiter.join().body().path("locks").path(0).path("token").asLong(-1))
+                .isGreaterThan(token);
+    }
+
+    @Test
+    void abortedTransactionGetsNoLock() {
+        send("POST", path + "/abort", Map.of());
+
+        assertThat(lock(path + "/locks", null).problem()).isEqualTo("409 transaction-aborted requested");
+    }
+
+    @Test
+    void timedLockIsRenewedReleasedAndExpires() {
+        String lock = new LockName("job/" + id + " +1").path();
+        Duration minute = Duration.ofMinutes(1);
+        long token = send("PUT", lock, new TimedLockRequest("a", minute, null, null))
+                .body()
+                .path("token")
+                .asLong(-1);
+
+        assertThat(send("PUT", lock, new TimedLockRequest("b", minute, null, null))
+                        .problem())
+                .isEqualTo("409 lock-held");
+        assertThat(send("PUT", lock, new TimedLockRequest("a", minute, token, null))
+                        .body()
+                        .path("token")
+                        .asLong(-2))
+                .isEqualTo(token);
+        assertThat(send("DELETE", lock + "?token=" + (token + 1), null).problem())
+                .isEqualTo("409 lock-held");
+        assertThat(send("DELETE", lock + "?token=" + token, null).status()).isEqualTo(204);
+        assertThat(send("GET", lock, null).problem()).isEqualTo("404 lock-not-held");
+        assertThat(send("PUT", lock, new TimedLockRequest("a", minute, token, null))
+                        .problem())
+                .isEqualTo("409 lock-lost");
+
+        assertThat(send("PUT", lock, new TimedLockRequest("a", Duration.ofMillis(200), null, null))
+                        .status())
+                .isEqualTo(200);
+        assertThat(send("PUT", lock, new TimedLockRequest("b", minute, null, Duration.ofSeconds(20)))
+                        .text("holder"))
+                .isEqualTo("b");
+    }
+
+    private Reply lock(String target, @Nullable Duration maxWait) {
+        return send("PUT", target, new TransactionLocksRequest(List.of(id), maxWait, null, null, null));
+    }
+
+    @Test
+    void badRequestsAreProblems() {
+        assertThat(commit(branch("not a branch", "prepared")).problem()).isEqualTo("400 invalid-request");
+        assertThat(commit(branch("1", "perhaps")).problem()).isEqualTo("400 invalid-request");
+        assertThat(send("GET", "/v1/nothing", null).problem()).isEqualTo("404 not-found");
+        assertThat(commit(IntStream.rangeClosed(0, Limits.MAX_BRANCHES)
+                                .mapToObj(number -> branch("" + number, "prepared"))
+                                .toArray(BranchRequest[]::new))
+                        .problem())
+                .isEqualTo("413 too-large");
+    }
+
+    private BranchRequest branch(String branch, String vote) {
+        return new BranchRequest(branch, participant, vote, null);
+    }
+
+    private Reply commit(BranchRequest... branches) {
+        return send("POST", path + "/commit", new CommitRequest(null, List.of(branches), "decision"));
+    }
+
+    private CompletableFuture<Reply> commitAsync(BranchRequest... branches) {
+        return async(() -> commit(branches));
+    }
+
+    private static CompletableFuture<Reply> async(Supplier<Reply> request) {
+        return CompletableFuture.supplyAsync(request, Thread::startVirtualThread);
+    }
+
+    /** Polls for an order for branch 1, and reports its result. */
+    private JsonValue execute(String action, String result) {
+        JsonValue order = await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(30))
+                .until(() -> poll(Duration.ofSeconds(5), null, null).path("order"), found -> found.hasNonNull("id"));
+        assertThat(order.path("action").asString("")).isEqualTo(action);
+        assertThat(order.path("coordinator").asString("")).isEqualTo(RealCoordinator.CLUSTER);
+        assertThat(order.path("branches").valueStream().map(call -> call.path("branch")
+                        .asString("")))
+                .containsExactly("1");
+        poll(null, order.path("id").asString(""), List.of(new BranchResult(id, "1", result, null)));
+        return order;
+    }
+
+    private JsonValue poll(@Nullable Duration timeout, @Nullable String order, @Nullable List<BranchResult> results) {
+        return send("POST", PollRequest.PATH, new PollRequest(participant, "i-1", 0, timeout, order, results))
+                .body();
+    }
+
+    private String outcome(String branch, boolean expired, String inquirer) {
+        return send("POST", "/v1/outcomes", new OutcomesRequest(List.of(new Inquiry(id, branch, expired, inquirer))))
+                .body()
+                .path("outcomes")
+                .path(0)
+                .path("outcome")
+                .asString("");
+    }
+
+    private void awaitStatus(String status) {
+        await().until(() -> send("GET", path, null).text("status"), status::equals);
+    }
+
+    private List<String> states() {
+        return send("GET", path, null)
+                .body()
+                .path("branches")
+                .valueStream()
+                .map(branch -> branch.path("state").asString(""))
+                .toList();
+    }
+
+    private JsonValue listed() {
+        return send("GET", "/v1/participants", null)
+                .body()
+                .path("participants")
+                .valueStream()
+                .filter(one -> one.path("participant").asString("").equals(participant))
+                .findFirst()
+                .orElse(JsonValue.MISSING);
+    }
+
+    Reply send(String method, String target, @Nullable Object body) {
+        HttpRequest request = HttpRequest.newBuilder(url().resolve(target))
+                .timeout(Duration.ofSeconds(30))
+                .header("Content-Type", "application/json")
+                .header("Authorization", "Bearer " + RealCoordinator.TOKEN)
+                .method(
+                        method,
+                        HttpRequest.BodyPublishers.ofString(
+                                body == null ? "" : Json.wire().write(body)))
+                .build();
+        HttpResponse<String> response =
+                HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+        return new Reply(response.statusCode(), Json.wire().tree(response.body()));
+    }
+}

@@ -1,0 +1,234 @@
+package dev.concordat.verification.kit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+import static org.springframework.test.web.client.match.MockRestRequestMatchers.requestTo;
+import static org.springframework.test.web.client.response.MockRestResponseCreators.withServerError;
+import static org.springframework.test.web.client.response.MockRestResponseCreators.withSuccess;
+import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.content;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
+
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.UnknownOutcomeException;
+import dev.concordat.protocol.BranchesHeader;
+import dev.concordat.protocol.TransactionHeader;
+import dev.concordat.protocol.TransactionView;
+import dev.concordat.protocol.Vote;
+import dev.concordat.test.CallerTransaction;
+import dev.concordat.test.ConcordatTest;
+import dev.concordat.test.ConcordatTester;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.boot.test.web.server.LocalServerPort;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.test.web.client.MockRestServiceServer;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.RestClient;
+
+/** The production settings name coordinators and a token file that do not exist here. */
+@SpringBootTest(
+        webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT,
+        properties = {
+            "server.address=127.0.0.1",
+            "concordat.coordinator.urls=not-a-url",
+            "concordat.coordinator.token-file=missing"
+        })
+@ConcordatTest
+class KitIT extends Shop.OnPostgres {
+
+    private static final String STOCK = "http://localhost/stock";
+
+    @Autowired
+    private ConcordatTester concordat;
+
+    @Autowired
+    private Shop.Orders orders;
+
+    @Autowired
+    private RestClient.Builder builder;
+
+    @LocalServerPort
+    private int port;
+
+    @AfterEach
+    void deleteOrders(@Autowired JdbcClient jdbc) {
+        jdbc.sql("delete from orders").update();
+    }
+
+    @Test
+    void commitsWithoutACoordinatorProcess() {
+        orders.place("book", () -> {});
+
+        assertThat(orders.has("book")).isTrue();
+        assertThat(concordat.transactions()).extracting(TransactionView::status).containsExactly("committed");
+    }
+
+    @Test
+    void scriptedAbortAppliesToOneCommit() {
+        concordat.abortNextCommit();
+
+        assertThatThrownBy(() -> orders.place("book", () -> {})).isInstanceOf(GlobalTransactionAbortedException.class);
+        assertThat(orders.has("book")).isFalse();
+        assertThat(orders.prepared()).isZero();
+
+        orders.place("book", () -> {});
+        assertThat(orders.has("book")).isTrue();
+    }
+
+    @Test
+    void lostResponseCommitsWithAnUnknownOutcome() {
+        concordat.loseNextCommitResponse();
+
+        assertThatThrownBy(() -> orders.place("book", () -> {})).isInstanceOf(UnknownOutcomeException.class);
+        assertThat(orders.has("book")).isTrue();
+    }
+
+    @Test
+    void lostRequestAbortsWithAnUnknownOutcome() {
+        concordat.loseNextCommitRequest();
+
+        assertThatThrownBy(() -> orders.place("book", () -> {})).isInstanceOf(UnknownOutcomeException.class);
+        await().until(() -> orders.prepared() == 0);
+        assertThat(orders.has("book")).isFalse();
+    }
+
+    @Test
+    void heldPhaseTwoKeepsTheBranchPrepared() {
+        concordat.holdPhaseTwo();
+
+        orders.place("book", () -> {});
+        assertThat(orders.has("book")).isFalse();
+        assertThat(orders.prepared()).isOne();
+
+        concordat.releasePhaseTwo();
+        assertThat(orders.has("book")).isTrue();
+    }
+
+    @Test
+    void duplicatedCommitIsAcknowledged() {
+        concordat.duplicatePhaseTwo();
+
+        orders.place("book", () -> {});
+
+        assertThat(concordat.transactions()).extracting(TransactionView::status).containsExactly("committed");
+    }
+
+    @Test
+    void listsCancelledAndConfirmedTccBranches(@Autowired Shop.Seats seats) {
+        concordat.abortNextCommit();
+
+        assertThatThrownBy(() -> orders.place("book", () -> seats.reserve("1A")))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        assertThat(concordat.cancelledBranches()).containsExactly("reserve-seat");
+        assertThat(concordat.confirmedBranches()).isEmpty();
+
+        orders.place("book", () -> seats.reserve("1A"));
+        assertThat(concordat.confirmedBranches()).containsExactly("reserve-seat");
+    }
+
+    @Test
+    void callsAnEndpointAsABranch() throws Exception {
+        CallerTransaction transaction = concordat.begin();
+
+        transaction.mvc().perform(post("/orders/book")).andExpect(status().isOk());
+        transaction.mvc().perform(post("/orders/sold-out")).andExpect(status().isConflict());
+        assertThat(transaction.branches())
+                .extracting(BranchesHeader.Entry::vote)
+                .containsExactly(Vote.PREPARED);
+        assertThat(orders.has("book")).isFalse();
+
+        transaction.commit();
+        assertThat(orders.has("book")).isTrue();
+        assertThat(orders.has("sold-out")).isFalse();
+    }
+
+    @Test
+    void callsAnAsynchronousEndpoint() throws Exception {
+        CallerTransaction transaction = concordat.begin();
+
+        transaction.mvc().perform(post("/later/book")).andExpect(content().string("book"));
+        assertThat(orders.has("book")).isFalse();
+        transaction.commit();
+
+        assertThat(orders.has("book")).isTrue();
+    }
+
+    @Test
+    void abortsACallOverHttp() {
+        CallerTransaction transaction = concordat.begin();
+        RestClient.builder()
+                .requestInterceptor(transaction.interceptor())
+                .build()
+                .post()
+                .uri("http://127.0.0.1:{port}/orders/book", port)
+                .retrieve()
+                .toBodilessEntity();
+        assertThat(orders.prepared()).isOne();
+
+        transaction.abort();
+
+        assertThat(orders.prepared()).isZero();
+        assertThat(orders.has("book")).isFalse();
+        assertThatThrownBy(transaction::commit).isInstanceOf(GlobalTransactionAbortedException.class);
+    }
+
+    @Test
+    void callsOfAConversationSeeEachOther() throws Exception {
+        CallerTransaction transaction = concordat.begin().asConversation();
+
+        transaction.mvc().perform(post("/orders/book"));
+        transaction.mvc().perform(post("/orders/pen")).andExpect(content().string("book,pen"));
+        transaction.commit();
+
+        assertThat(orders.has("pen")).isTrue();
+    }
+
+    @Test
+    void plainStubStandsInForACallee() {
+        MockRestServiceServer stub = MockRestServiceServer.bindTo(builder).build();
+        stub.expect(requestTo(STOCK)).andRespond(withServerError());
+        stub.expect(requestTo(STOCK)).andRespond(withSuccess());
+        RestClient stock = builder.build();
+
+        orders.place("book", () -> {
+            assertThatThrownBy(() -> reserve(stock)).isInstanceOf(HttpServerErrorException.class);
+            reserve(stock);
+        });
+
+        assertThat(orders.has("book")).isTrue();
+        stub.verify();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"prepared, committed", "refused, aborted"})
+    void stubMayVote(String vote, String status) {
+        MockRestServiceServer.bindTo(builder).build().expect(requestTo(STOCK)).andRespond(request -> withSuccess()
+                .header(
+                        BranchesHeader.NAME,
+                        "\"%s\";participant=\"stock\";vote=%s"
+                                .formatted(
+                                        TransactionHeader.parse(String.valueOf(Objects.requireNonNull(request)
+                                                        .getHeaders()
+                                                        .getFirst(TransactionHeader.NAME)))
+                                                .branch(),
+                                        vote))
+                .createResponse(request));
+
+        Throwable thrown = catchThrowable(() -> orders.place("book", () -> reserve(builder.build())));
+
+        assertThat(thrown == null).isEqualTo(orders.has("book")).isEqualTo(vote.equals("prepared"));
+        assertThat(concordat.transactions()).extracting(TransactionView::status).containsExactly(status);
+    }
+
+    private static void reserve(RestClient stock) {
+        stock.post().uri(STOCK).retrieve().toBodilessEntity();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.concordat.verification.kit;
+
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.tcc.TccBranch;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.util.concurrent.Callable;
+import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.annotation.Import;
+import org.springframework.http.HttpStatus;
+import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.server.ResponseStatusException;
+
+/** A small service that both begins global transactions and is called in them. */
+@SpringBootConfiguration
+@EnableAutoConfiguration
+@Import({Shop.Orders.class, Shop.Endpoints.class, Shop.Seats.class})
+class Shop {
+
+    /** Points a test at the database that all of them share. */
+    abstract static class OnPostgres {
+        static final Database DATABASE = PostgresServer.shared().createDatabase();
+
+        @DynamicPropertySource
+        static void database(DynamicPropertyRegistry registry) {
+            registry.add("spring.datasource.url", DATABASE::url);
+            registry.add("spring.datasource.username", DATABASE::user);
+            registry.add("spring.datasource.password", DATABASE::password);
+            registry.add("spring.sql.init.mode", () -> "always");
+        }
+    }
+
+    static class Orders {
+        private final JdbcClient jdbc;
+
+        Orders(JdbcClient jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @GlobalTransactional
+        @Transactional
+        public void place(String item, Runnable more) {
+            jdbc.sql("insert into orders values (?)").param(item).update();
+            more.run();
+        }
+
+        public boolean has(String item) {
+            return jdbc.sql("select count(*) from orders where item = ?")
+                            .param(item)
+                            .query(Integer.class)
+                            .single()
+                    > 0;
+        }
+
+        public int prepared() {
+            return jdbc.sql("select count(*) from pg_prepared_xacts where database = current_database()")
+                    .query(Integer.class)
+                    .single();
+        }
+    }
+
+    static class Seats {
+        private final JdbcClient jdbc;
+
+        Seats(JdbcClient jdbc) {
+            this.jdbc = jdbc;
+        }
+
+        @TccBranch(name = "reserve-seat", cancel = "release")
+        @Transactional
+        public void reserve(String seat) {
+            jdbc.sql("insert into orders values (?)").param(seat).update();
+        }
+
+        public void release(String seat) {
+            jdbc.sql("delete from orders where item = ?").param(seat).update();
+        }
+    }
+
+    @RestController
+    static class Endpoints {
+        private final JdbcClient jdbc;
+
+        private final TransactionTemplate transactions;
+
+        Endpoints(JdbcClient jdbc, TransactionTemplate transactions) {
+            this.transactions = transactions;
+            this.jdbc = jdbc;
+        }
+
+        @PostMapping("/later/{item}")
+        public Callable<String> addLater(@PathVariable String item) {
+            return () -> transactions.execute(status -> add(item));
+        }
+
+        @PostMapping("/orders/{item}")
+        @Transactional
+        public String add(@PathVariable String item) {
+            jdbc.sql("insert into orders values (?)").param(item).update();
+            if (item.equals("sold-out")) {
+                throw new ResponseStatusException(HttpStatus.CONFLICT);
+            }
+            return String.join(
+                    ",",
+                    jdbc.sql("select item from orders order by item")
+                            .query(String.class)
+                            .list());
+        }
+    }
+}
