@@ -1,6 +1,7 @@
 package dev.concordat.participant.propagation;
 
 import dev.concordat.participant.internal.http.DeferredResponse;
+import dev.concordat.participant.internal.http.InterceptorChain;
 import dev.concordat.participant.internal.http.LoadBalancers;
 import dev.concordat.participant.internal.http.PortableHeaders;
 import dev.concordat.participant.internal.http.Redirect;
@@ -45,10 +46,19 @@ public final class BranchPropagationInterceptor implements ClientHttpRequestInte
         for (int hops = 0; ; hops++) {
             Optional<OutgoingCall> opened =
                     calls.open(address(request, hop), hop.getHeaders().getFirst(TransactionHeader.NAME));
+            if (hops > 0) {
+                InterceptorChain.rewindToAfter(this, execution);
+            }
             if (opened.isEmpty()) {
                 return execution.execute(hop, content);
             }
-            ClientHttpResponse response = exchange(opened.get(), hop, content, execution);
+            ClientHttpResponse response;
+            try {
+                response = exchange(opened.get(), hop, content, execution);
+            } finally {
+                // An outer interceptor may retry.
+                InterceptorChain.rewindTo(this, execution);
+            }
             Optional<Redirect> redirect = hops < Redirect.MAX_HOPS ? redirect(hop, response) : Optional.empty();
             if (redirect.isEmpty()) {
                 return response;
