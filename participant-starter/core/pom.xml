@@ -153,18 +153,11 @@
         <configuration>
           <sourcepath>${project.basedir}/src/main/java;${project.basedir}/../../protocol/src/main/java</sourcepath>
           <detectOfflineLinks>false</detectOfflineLinks>
-          <!-- The public API. Other types are public only so that other packages can use them. -->
+          <!-- The public API: the public types outside the internal packages. -->
           <sourceFileIncludes>
             <include>dev/concordat/protocol/*.java</include>
             <include>dev/concordat/participant/*.java</include>
-            <include>dev/concordat/participant/autoconfigure/ConcordatProperties.java</include>
-            <include>dev/concordat/participant/propagation/BranchPropagationInterceptor.java</include>
-            <include>dev/concordat/participant/propagation/BranchPropagationFilter.java</include>
-            <include>dev/concordat/participant/propagation/PropagatingHttpClient.java</include>
-            <include>dev/concordat/participant/propagation/HttpComponentsPropagation.java</include>
-            <include>dev/concordat/participant/propagation/FeignPropagation.java</include>
-            <include>dev/concordat/participant/propagation/OutgoingCalls.java</include>
-            <include>dev/concordat/participant/threads/BranchScopePropagator.java</include>
+            <include>dev/concordat/participant/*/*.java</include>
           </sourceFileIncludes>
         </configuration>
       </plugin>

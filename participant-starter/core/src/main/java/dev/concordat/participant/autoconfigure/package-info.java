@@ -1,7 +1,4 @@
-/**
- * Properties, conditions and beans, and the run-time services that find and wrap data sources. Imports all other
- * packages, and is imported by none.
- */
+/** Auto-configurations, properties and conditions. No other package depends on this one. */
 @NullMarked
 package dev.concordat.participant.autoconfigure;
 

@@ -1,4 +1,4 @@
-/** The exception for a setting that prevents the application from starting. */
+/** Checks and resolves the settings of an application, and its Spring Boot version. */
 @NullMarked
 package dev.concordat.participant.internal.settings;
 
