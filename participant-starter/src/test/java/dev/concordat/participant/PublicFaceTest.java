@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -159,9 +160,9 @@ class PublicFaceTest {
     void branchExpiresAfterItsTimeout() {
         BranchKey key = new BranchKey(ID, new BranchId("1"));
 
-        assertThat(new InDoubtBranch(key, Duration.ofSeconds(2), Duration.ofSeconds(1)).isExpired())
+        assertThat(new PreparedBranch(key, Duration.ofSeconds(2), Duration.ofSeconds(1)).isExpired())
                 .isTrue();
-        assertThat(new InDoubtBranch(key, Duration.ZERO, Duration.ofSeconds(1)).isExpired())
+        assertThat(new PreparedBranch(key, Duration.ZERO, Duration.ofSeconds(1)).isExpired())
                 .isFalse();
     }
 }

@@ -8,5 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param result the vote, commit result or abort result that matches the order
  * @param detail a human-readable explanation
+ * @deprecated The package {@code dev.concordat.participant.spi} has a typed result for each order.
  */
+@Deprecated
 public record BranchAnswer(WireName result, @Nullable String detail) {}

@@ -8,8 +8,9 @@ import java.util.List;
  * Finishes the prepared branches of a resource, from any thread and any instance of the participant. Implementations
  * are thread-safe and tolerate duplicated, late, reordered and concurrent orders.
  *
- * <p>This is not an extension point. It cannot enlist work, and a bean of this type replaces the PostgreSQL support.
+ * @deprecated It cannot enlist work, and a bean of this type replaces the JDBC support. Implement {@code dev.concordat.participant.spi.ParticipantResource}.
  */
+@Deprecated
 public interface BranchResource {
 
     /**

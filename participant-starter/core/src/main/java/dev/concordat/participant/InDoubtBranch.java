@@ -10,7 +10,9 @@ import java.time.Duration;
  * @param branch the branch's key
  * @param age the time since it was prepared, by the database's clock
  * @param timeout the age at which it expires
+ * @deprecated Use {@code dev.concordat.participant.spi.PreparedBranch}.
  */
+@Deprecated
 public record InDoubtBranch(BranchKey branch, Duration age, Duration timeout) {
 
     /** Returns whether the branch has waited longer than its timeout. */

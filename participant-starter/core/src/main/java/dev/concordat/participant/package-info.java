@@ -2,8 +2,7 @@
  * The starter's public API: annotations, template, context and exceptions. Start with {@link
  * dev.concordat.participant.GlobalTransactional}.
  *
- * <p>{@link dev.concordat.participant.BranchResource} and the types in its signatures are public for the starter's own
- * packages. They are not an extension point.
+ * <p>Other kinds of resources participate through the packages {@code spi} and {@code tcc}.
  */
 @NullMarked
 package dev.concordat.participant;

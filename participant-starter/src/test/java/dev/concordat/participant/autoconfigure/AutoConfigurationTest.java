@@ -2,11 +2,11 @@ package dev.concordat.participant.autoconfigure;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.boot.PropagatingRestClientCustomizer;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.web.BranchContextFilter;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.verification.support.ClosedPort;
@@ -62,7 +62,7 @@ class AutoConfigurationTest {
                 .hasSingleBean(GlobalTransactionTemplate.class)
                 .hasSingleBean(BranchPropagationInterceptor.class)
                 .hasSingleBean(PropagatingRestClientCustomizer.class)
-                .doesNotHaveBean(BranchResource.class)
+                .doesNotHaveBean(PhaseTwo.class)
                 .doesNotHaveBean(FilterRegistrationBean.class)
                 .doesNotHaveBean(HealthIndicator.class));
     }

@@ -1,6 +1,5 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.context.CallbackThreads;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.WaitReporter;
@@ -21,11 +20,12 @@ import dev.concordat.participant.internal.jdbc.datasource.Exclusions;
 import dev.concordat.participant.internal.jdbc.fence.JdbcFenceJournal;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
-import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.resource.BranchResourceView;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
@@ -98,8 +98,8 @@ class ParticipantAutoConfiguration {
      * may be absent.
      */
     @Bean
-    @ConditionalOnMissingBean(value = BranchResource.class, ignored = ResourceRouter.class)
-    Databases concordatBranchResource() {
+    @ConditionalOnBean(BranchResourceView.class)
+    Databases concordatDatabases() {
         return new Databases(new ConnectionMetadataCache());
     }
 

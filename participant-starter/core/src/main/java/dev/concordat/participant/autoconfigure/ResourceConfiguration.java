@@ -1,13 +1,17 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.resource.BranchResourceAdapter;
+import dev.concordat.participant.internal.resource.BranchResourceView;
 import dev.concordat.participant.internal.resource.DefaultResource;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderHandlerResource;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
@@ -15,7 +19,7 @@ import dev.concordat.participant.internal.resource.ScopeEnlister;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.OutcomeListener;
 import dev.concordat.participant.spi.ParticipantResource;
-import java.util.stream.Stream;
+import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
@@ -30,12 +34,17 @@ import org.springframework.util.function.SingletonSupplier;
 @Import(DeliveryConfiguration.class)
 class ResourceConfiguration {
 
+    /** An application's own {@code BranchResource} bean takes the place of the databases. */
     @Bean
-    ResourceRegistry concordatResourceRegistry(ListableBeanFactory beans) {
-        DefaultResource databases = Stream.of(beans.getBeanNamesForType(BranchResource.class))
-                .filter(name -> !beans.isTypeMatch(name, ResourceRouter.class))
-                .findFirst()
-                .map(name -> new BranchResourceAdapter(beans.getBean(name, BranchResource.class)))
+    @SuppressWarnings("deprecation")
+    ResourceRegistry concordatResourceRegistry(
+            ListableBeanFactory beans, ObjectProvider<Databases> jdbc, ObjectProvider<BranchResource> own) {
+        DefaultResource databases = Optional.<OrderHandler>ofNullable(jdbc.getIfAvailable())
+                .or(() -> own.stream()
+                        .filter(bean -> !(bean instanceof BranchResourceView))
+                        .findFirst()
+                        .map(BranchResourceAdapter::new))
+                .map(OrderHandlerResource::new)
                 .orElse(null);
         return new ResourceRegistry(
                 databases, () -> beans.getBeansOfType(ParticipantResource.class).values());
@@ -52,6 +61,14 @@ class ResourceConfiguration {
     ResourceRouter concordatResourceRouter(ResourceRegistry resources, ObjectProvider<OutcomeListener> listeners) {
         return new ResourceRouter(
                 resources, SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain);
+    }
+
+    /** Its absence shows that the application has a bean of the deprecated interface. */
+    @Bean
+    @ConditionalOnMissingBean(BranchResource.class)
+    @SuppressWarnings("deprecation")
+    BranchResourceView concordatBranchResource(ObjectProvider<ResourceRouter> router) {
+        return new BranchResourceView(router::getObject);
     }
 
     @Bean

@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.tcc.TccMeters;
@@ -14,8 +15,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.ApplicationContext;
@@ -40,6 +43,21 @@ class TccConfiguration {
     @Bean
     static TccPostProcessor concordatTccPostProcessor(TccMethods methods, ObjectProvider<TccRuntime> runtime) {
         return new TccPostProcessor(methods, SingletonSupplier.of(runtime::getObject)::obtain);
+    }
+
+    /** A service with TCC methods may use a server that cannot prepare. */
+    @Bean
+    @ConditionalOnMissingBean(name = "concordatTccWithoutPreparing")
+    static BeanPostProcessor concordatTccWithoutPreparing(TccMethods methods) {
+        return new BeanPostProcessor() {
+            @Override
+            public Object postProcessBeforeInitialization(Object bean, String name) {
+                if (bean instanceof DataSourceRegistry dataSources) {
+                    dataSources.preparingIsOptionalIf(methods::exist);
+                }
+                return bean;
+            }
+        };
     }
 
     @Bean

@@ -16,7 +16,7 @@ import java.util.List;
 public interface ParticipantResource {
 
     /**
-     * Returns the resource's name: 3 to 8 lowercase ASCII letters and digits. It ends the id of each of its branches, which
+     * Returns the resource's name: 3 to 8 lowercase ASCII letters and digits, beginning with a letter and not with {@code tcc}. It ends the id of each of its branches, which
      * routes their outcomes here, so it must not change while any branch is open.
      */
     String name();

@@ -9,11 +9,11 @@ import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.verifyNoInteractions;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchCall;
@@ -36,7 +36,7 @@ class OrderExecutorTest {
     private static final BranchKey KEY =
             new BranchKey(TransactionId.parse("01M7Z7XPR86ETKJ6S7PJAK3ES7"), new BranchId("1"));
 
-    private final BranchResource resource = mock();
+    private final OrderHandler resource = mock();
     private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, BOUND);
     private final OrderExecutor executor =
             new OrderExecutor(phaseTwo, OwningCluster.STANDARD, "i-1", ObservationRegistry.NOOP);
@@ -46,7 +46,7 @@ class OrderExecutorTest {
         phaseTwo.close();
     }
 
-    private void databaseReturns(BranchAnswer answer) {
+    private void databaseReturns(OrderResult answer) {
         when(resource.lane(any())).thenReturn("db");
         when(resource.carryOut(any(), any())).thenReturn(answer);
     }
@@ -58,14 +58,14 @@ class OrderExecutorTest {
 
     @Test
     void repeatedOrderChecksTheDatabaseAfterSharingACommitOnce() {
-        databaseReturns(new BranchAnswer(CommitResult.HAZARD, "gone"));
+        databaseReturns(new OrderResult(CommitResult.HAZARD, "gone"));
         executor.expect(List.of(KEY));
         assertThat(executor.commitOwn(List.of(KEY), BOUND)).isFalse();
         assertThat(executor.execute(order("commit", "concordat", null)))
                 .extracting(BranchResult::result)
                 .containsExactly("hazard");
 
-        databaseReturns(new BranchAnswer(CommitResult.DONE, null));
+        databaseReturns(new OrderResult(CommitResult.DONE, null));
 
         assertThat(executor.execute(order("commit", "concordat", null)))
                 .extracting(BranchResult::result)
@@ -74,7 +74,7 @@ class OrderExecutorTest {
 
     @Test
     void anExpectedBranchIsNotCommittedByAnAbort() {
-        databaseReturns(new BranchAnswer(AbortResult.DONE, null));
+        databaseReturns(new OrderResult(AbortResult.DONE, null));
         executor.expect(List.of(KEY));
 
         assertThat(executor.execute(order("abort", "concordat", null))).hasSize(1);
@@ -84,7 +84,7 @@ class OrderExecutorTest {
 
     @Test
     void prepareForAnotherProcessEndsTheBranchHeldUnderThatName() {
-        databaseReturns(new BranchAnswer(Vote.REFUSED, null));
+        databaseReturns(new OrderResult(Vote.REFUSED, null));
 
         assertThat(executor.execute(order("prepare", "concordat", "i-0")))
                 .extracting(BranchResult::result)

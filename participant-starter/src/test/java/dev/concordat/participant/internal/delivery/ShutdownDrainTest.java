@@ -2,9 +2,9 @@ package dev.concordat.participant.internal.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.Backlog;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -20,17 +20,17 @@ class ShutdownDrainTest {
 
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    private final List<InDoubtBranch> prepared = new ArrayList<>();
+    private final List<PreparedBranch> prepared = new ArrayList<>();
     private final Deque<Backlog> backlogs = new ArrayDeque<>();
 
     private final ShutdownDrain drain = new ShutdownDrain(
-            () -> prepared.stream().map(InDoubtBranch::branch).toList(),
+            () -> prepared.stream().map(PreparedBranch::branch).toList(),
             () -> Optional.ofNullable(backlogs.poll()),
             prepared::clear,
             List.of("i-1"));
 
     private void prepare() {
-        prepared.add(new InDoubtBranch(
+        prepared.add(new PreparedBranch(
                 new BranchKey(TransactionId.parse("01M7Z7XPR86ETKJ6S7PJAK3ES7"), new BranchId("1")),
                 Duration.ZERO,
                 LONG));

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresParts;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.verification.support.Database;
@@ -98,7 +98,7 @@ class ClonedDatabaseIT {
         await().atMost(BOUND).untilAsserted(() -> {
             service.health();
             assertThat(service.resource().inDoubt())
-                    .extracting(InDoubtBranch::branch)
+                    .extracting(PreparedBranch::branch)
                     .containsExactly(key);
         });
         assertThat(service.send(Order.COMMIT, key)).isEqualTo(CommitResult.DONE);

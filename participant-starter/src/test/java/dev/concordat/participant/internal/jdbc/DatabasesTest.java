@@ -3,11 +3,11 @@ package dev.concordat.participant.internal.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.Databases.Home;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -105,7 +105,7 @@ class DatabasesTest extends TwoDatabases {
             new Gid(Bench.OWNER, key("2"), Duration.ZERO).format(), "app", "app", true, true, 6_000L
         });
 
-        assertThat(databases.inDoubt()).extracting(InDoubtBranch::branch).containsExactly(key("2"), key("1"));
+        assertThat(databases.inDoubt()).extracting(PreparedBranch::branch).containsExactly(key("2"), key("1"));
     }
 
     @Test

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
@@ -64,8 +64,8 @@ class HeldTransactionsTest {
         BranchKey key = keep(HeldBench.call("1"));
         bench.sent.clear();
 
-        assertThat(held.vote(key)).contains(new BranchAnswer(Vote.PREPARED, null));
-        assertThat(held.vote(key)).contains(new BranchAnswer(Vote.PREPARED, null));
+        assertThat(held.vote(key)).contains(new OrderResult(Vote.PREPARED, null));
+        assertThat(held.vote(key)).contains(new OrderResult(Vote.PREPARED, null));
 
         assertThat(bench.sent).containsExactly("vote", "auto-commit", "close");
         assertThat(held.holds(HeldBench.ID)).isFalse();
@@ -86,7 +86,7 @@ class HeldTransactionsTest {
     void voteDuringAnActiveCallIsARefusal() throws SQLException {
         HeldWork work = bench.begin(HeldBench.call("1"));
 
-        BranchAnswer answer = held.vote(work.key()).orElseThrow();
+        OrderResult answer = held.vote(work.key()).orElseThrow();
 
         assertThat(answer.result()).isEqualTo(Vote.REFUSED);
         assertThat(answer.detail()).contains("still running");

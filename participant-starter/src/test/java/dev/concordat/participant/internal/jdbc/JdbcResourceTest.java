@@ -9,7 +9,6 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence;
@@ -18,6 +17,7 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
@@ -291,7 +291,7 @@ class JdbcResourceTest {
 
     @Test
     void heldBranchCastsItsOwnVote() {
-        when(held.vote(KEY)).thenReturn(Optional.of(new BranchAnswer(Vote.PREPARED, null)));
+        when(held.vote(KEY)).thenReturn(Optional.of(new OrderResult(Vote.PREPARED, null)));
 
         assertThat(resource.carryOut(Order.PREPARE, KEY).result()).isEqualTo(Vote.PREPARED);
 

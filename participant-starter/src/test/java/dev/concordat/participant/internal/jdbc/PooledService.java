@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.jdbc;
 
 import com.zaxxer.hikari.HikariDataSource;
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchId;
@@ -93,7 +93,7 @@ public final class PooledService implements AutoCloseable {
                 .toList();
     }
 
-    public BranchResource resource() {
+    public OrderHandler resource() {
         return context.getBean(Databases.class);
     }
 

@@ -2,14 +2,14 @@ package dev.concordat.participant.internal.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Answer;
 import dev.concordat.protocol.AbortResult;
@@ -54,22 +54,22 @@ class InDoubtResolverTest {
         coordinator.close();
     }
 
-    private static final class Prepared implements BranchResource {
-        private final List<InDoubtBranch> branches = new ArrayList<>();
+    private static final class Prepared implements OrderHandler {
+        private final List<PreparedBranch> branches = new ArrayList<>();
         private final List<String> done = new ArrayList<>();
 
         void holds(String branch, Duration age) {
-            branches.add(new InDoubtBranch(new BranchKey(ID, new BranchId(branch)), age, TIMEOUT));
+            branches.add(new PreparedBranch(new BranchKey(ID, new BranchId(branch)), age, TIMEOUT));
         }
 
         @Override
-        public BranchAnswer carryOut(Order order, BranchKey branch) {
+        public OrderResult carryOut(Order order, BranchKey branch) {
             done.add(order + " " + branch.branch());
-            return new BranchAnswer(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE, null);
+            return new OrderResult(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE, null);
         }
 
         @Override
-        public List<InDoubtBranch> inDoubt() {
+        public List<PreparedBranch> inDoubt() {
             return List.copyOf(branches);
         }
     }

@@ -10,15 +10,15 @@ import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -40,18 +40,18 @@ class RecoveryAtStartTest {
     private static final Duration START = Duration.ofSeconds(2);
     private static final Duration BOUND = Duration.ofSeconds(10);
 
-    private final List<InDoubtBranch> prepared = new CopyOnWriteArrayList<>();
+    private final List<PreparedBranch> prepared = new CopyOnWriteArrayList<>();
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Runnable inquiry = asked::incrementAndGet;
 
-    private final BranchResource resource = new BranchResource() {
+    private final OrderHandler resource = new OrderHandler() {
         @Override
-        public BranchAnswer carryOut(Order order, BranchKey branch) {
+        public OrderResult carryOut(Order order, BranchKey branch) {
             throw new IllegalStateException("nobody orders anything here");
         }
 
         @Override
-        public List<InDoubtBranch> inDoubt() {
+        public List<PreparedBranch> inDoubt() {
             return List.copyOf(prepared);
         }
     };
@@ -74,10 +74,10 @@ class RecoveryAtStartTest {
                 new RecoveryAtStart.Bounds(longest, Duration.ofMillis(20), Duration.ofSeconds(1), START));
     }
 
-    private static InDoubtBranch branch(int number, Duration age) {
+    private static PreparedBranch branch(int number, Duration age) {
         BranchKey key =
                 new BranchKey(TransactionId.of(number, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
-        return new InDoubtBranch(key, age, Duration.ofMinutes(1));
+        return new PreparedBranch(key, age, Duration.ofMinutes(1));
     }
 
     private Duration timed() {
@@ -161,14 +161,14 @@ class RecoveryAtStartTest {
     @Test
     void unreachableDatabaseDoesNotFailStartup() {
         RecoveryAtStart unreachable = new RecoveryAtStart(
-                new BranchResource() {
+                new OrderHandler() {
                     @Override
-                    public BranchAnswer carryOut(Order order, BranchKey branch) {
+                    public OrderResult carryOut(Order order, BranchKey branch) {
                         throw new IllegalStateException();
                     }
 
                     @Override
-                    public List<InDoubtBranch> inDoubt() {
+                    public List<PreparedBranch> inDoubt() {
                         throw new QueryTimeoutException("away");
                     }
                 },
@@ -189,7 +189,7 @@ class RecoveryAtStartTest {
     @CsvSource({"5, 60, true", "60, 5, true", "60, 60, false"})
     void queriesBranchesOlderThanEitherLimit(long grace, long age, boolean asks) {
         Gid.Owner owner = new Gid.Owner("concordat", new ParticipantName("bank"));
-        InDoubtBranch waits = branch(1, Duration.ofSeconds(5));
+        PreparedBranch waits = branch(1, Duration.ofSeconds(5));
         prepared.add(waits);
         ScriptedDatabase server = new ScriptedDatabase("app")
                 .answers("pg_prepared_xacts", "gid,prepared,tables", new Object[] {

@@ -6,12 +6,12 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -34,23 +34,23 @@ class WaitOfTheStartTest {
             new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
     private static final BranchKey YOUNG = new BranchKey(KEY.transaction(), new BranchId("2"));
 
-    private final List<InDoubtBranch> prepared = new CopyOnWriteArrayList<>(List.of(
-            new InDoubtBranch(KEY, START, Duration.ofMinutes(1)),
-            new InDoubtBranch(YOUNG, Duration.ZERO, Duration.ofMinutes(1))));
+    private final List<PreparedBranch> prepared = new CopyOnWriteArrayList<>(List.of(
+            new PreparedBranch(KEY, START, Duration.ofMinutes(1)),
+            new PreparedBranch(YOUNG, Duration.ZERO, Duration.ofMinutes(1))));
     private final AtomicInteger looks = new AtomicInteger();
     private final PhaseTwo phaseTwo = Mockito.mock();
     private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private volatile int endsAfter = Integer.MAX_VALUE;
     private RecoveryAtStart coming = comingBack(Duration.ZERO);
 
-    private final BranchResource resource = new BranchResource() {
+    private final OrderHandler resource = new OrderHandler() {
         @Override
-        public BranchAnswer carryOut(Order order, BranchKey branch) {
+        public OrderResult carryOut(Order order, BranchKey branch) {
             throw new IllegalStateException("nobody orders anything here");
         }
 
         @Override
-        public List<InDoubtBranch> inDoubt() {
+        public List<PreparedBranch> inDoubt() {
             if (looks.incrementAndGet() > endsAfter) {
                 prepared.clear();
             }
@@ -76,14 +76,14 @@ class WaitOfTheStartTest {
 
     private RecoveryAtStart comingBack(Duration longest) {
         return new RecoveryAtStart(
-                new BranchResource() {
+                new OrderHandler() {
                     @Override
-                    public BranchAnswer carryOut(Order order, BranchKey branch) {
+                    public OrderResult carryOut(Order order, BranchKey branch) {
                         return resource.carryOut(order, branch);
                     }
 
                     @Override
-                    public List<InDoubtBranch> inDoubt() {
+                    public List<PreparedBranch> inDoubt() {
                         return resource.inDoubt();
                     }
                 },

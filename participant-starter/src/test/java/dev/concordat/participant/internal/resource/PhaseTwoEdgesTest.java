@@ -2,11 +2,9 @@ package dev.concordat.participant.internal.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -44,11 +42,11 @@ class PhaseTwoEdgesTest {
         gate.countDown();
     }
 
-    private PhaseTwo phaseTwo(Duration patience, Function<BranchKey, BranchAnswer> work) {
+    private PhaseTwo phaseTwo(Duration patience, Function<BranchKey, OrderResult> work) {
         return new PhaseTwo(
-                new BranchResource() {
+                new OrderHandler() {
                     @Override
-                    public BranchAnswer carryOut(Order order, BranchKey branch) {
+                    public OrderResult carryOut(Order order, BranchKey branch) {
                         done.add(order + " " + branch.branch() + " "
                                 + Thread.currentThread().isDaemon());
                         return work.apply(branch);
@@ -60,7 +58,7 @@ class PhaseTwoEdgesTest {
                     }
 
                     @Override
-                    public List<InDoubtBranch> inDoubt() {
+                    public List<PreparedBranch> inDoubt() {
                         return List.of();
                     }
                 },
@@ -68,19 +66,18 @@ class PhaseTwoEdgesTest {
                 patience);
     }
 
-    private BranchAnswer hang() {
+    private OrderResult hang() {
         try {
             gate.await();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        return new BranchAnswer(CommitResult.DONE, null);
+        return new OrderResult(CommitResult.DONE, null);
     }
 
     @Test
     void orderForAnotherInstanceFirstEndsTheLocallyHeldBranch() {
-        try (PhaseTwo phaseTwo =
-                phaseTwo(Duration.ofSeconds(20), branch -> new BranchAnswer(CommitResult.DONE, null))) {
+        try (PhaseTwo phaseTwo = phaseTwo(Duration.ofSeconds(20), branch -> new OrderResult(CommitResult.DONE, null))) {
             assertThat(phaseTwo.carryOutForAnother(Order.COMMIT, List.of(ONE))).containsOnlyKeys(ONE);
         }
         assertThat(done).containsExactly("DISOWN 1", "COMMIT 1 true");
@@ -90,7 +87,7 @@ class PhaseTwoEdgesTest {
     void withdrawReturnsOnlyBranchesThatWereRolledBack() {
         try (PhaseTwo phaseTwo = phaseTwo(
                 Duration.ofSeconds(20),
-                branch -> new BranchAnswer(branch.equals(ONE) ? AbortResult.DONE : AbortResult.RETRY, null))) {
+                branch -> new OrderResult(branch.equals(ONE) ? AbortResult.DONE : AbortResult.RETRY, null))) {
             assertThat(phaseTwo.withdraw(List.of(ONE, TWO))).isEqualTo(Set.of(ONE));
         }
     }
@@ -101,9 +98,9 @@ class PhaseTwoEdgesTest {
             throw new IllegalStateException("away");
         })) {
             assertThat(phaseTwo.carryOut(Order.COMMIT, List.of(ONE)).get(ONE))
-                    .isEqualTo(new BranchAnswer(CommitResult.RETRY, "java.lang.IllegalStateException: away"));
+                    .isEqualTo(new OrderResult(CommitResult.RETRY, "java.lang.IllegalStateException: away"));
             assertThat(phaseTwo.carryOut(Order.ABORT, List.of(ONE)).get(ONE))
-                    .isEqualTo(new BranchAnswer(AbortResult.RETRY, "java.lang.IllegalStateException: away"));
+                    .isEqualTo(new OrderResult(AbortResult.RETRY, "java.lang.IllegalStateException: away"));
             assertThat(phaseTwo.carryOut(Order.PREPARE, List.of(ONE))).isEmpty();
         }
     }
@@ -112,7 +109,7 @@ class PhaseTwoEdgesTest {
     void orderThatTimesOutIsRetried() {
         try (PhaseTwo phaseTwo = phaseTwo(Duration.ofMillis(50), branch -> hang())) {
             assertThat(phaseTwo.carryOut(Order.COMMIT, List.of(ONE)))
-                    .isEqualTo(Map.of(ONE, new BranchAnswer(CommitResult.RETRY, "not finished in time")));
+                    .isEqualTo(Map.of(ONE, new OrderResult(CommitResult.RETRY, "not finished in time")));
         }
     }
 
@@ -122,7 +119,7 @@ class PhaseTwoEdgesTest {
             Thread.currentThread().interrupt();
 
             assertThat(phaseTwo.carryOut(Order.COMMIT, List.of(ONE)))
-                    .isEqualTo(Map.of(ONE, new BranchAnswer(CommitResult.RETRY, "shutting down")));
+                    .isEqualTo(Map.of(ONE, new OrderResult(CommitResult.RETRY, "shutting down")));
             assertThat(Thread.interrupted()).isTrue();
         }
     }
@@ -134,17 +131,17 @@ class PhaseTwoEdgesTest {
         try (PhaseTwo phaseTwo = phaseTwo(Duration.ofMillis(300), branch -> hang())) {
             assertThat(phaseTwo.carryOut(Order.COMMIT, many))
                     .hasSize(many.size())
-                    .containsEntry(key(4_099), new BranchAnswer(CommitResult.RETRY, "too many branches are waiting"));
+                    .containsEntry(key(4_099), new OrderResult(CommitResult.RETRY, "too many branches are waiting"));
         }
     }
 
     @Test
     void acceptsNoOrdersAfterClose() {
-        PhaseTwo phaseTwo = phaseTwo(Duration.ofSeconds(20), branch -> new BranchAnswer(CommitResult.DONE, null));
+        PhaseTwo phaseTwo = phaseTwo(Duration.ofSeconds(20), branch -> new OrderResult(CommitResult.DONE, null));
         phaseTwo.carryOut(Order.COMMIT, List.of(ONE));
         phaseTwo.close();
 
         assertThat(phaseTwo.carryOut(Order.COMMIT, List.of(ONE)).get(ONE))
-                .isEqualTo(new BranchAnswer(CommitResult.RETRY, "too many branches are waiting"));
+                .isEqualTo(new OrderResult(CommitResult.RETRY, "too many branches are waiting"));
     }
 }

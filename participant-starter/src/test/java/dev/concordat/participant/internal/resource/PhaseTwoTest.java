@@ -2,11 +2,9 @@ package dev.concordat.participant.internal.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;
@@ -31,9 +29,9 @@ class PhaseTwoTest {
     private final CyclicBarrier bothAreThere = new CyclicBarrier(2);
 
     /** A resource in which one database does not respond. */
-    private final BranchResource resource = new BranchResource() {
+    private final OrderHandler resource = new OrderHandler() {
         @Override
-        public BranchAnswer carryOut(Order order, BranchKey branch) {
+        public OrderResult carryOut(Order order, BranchKey branch) {
             if (lane(branch).equals("dstuck")) {
                 try {
                     release.await();
@@ -47,7 +45,7 @@ class PhaseTwoTest {
                     throw new IllegalStateException(e);
                 }
             }
-            return new BranchAnswer(CommitResult.DONE, null);
+            return new OrderResult(CommitResult.DONE, null);
         }
 
         @Override
@@ -56,7 +54,7 @@ class PhaseTwoTest {
         }
 
         @Override
-        public List<InDoubtBranch> inDoubt() {
+        public List<PreparedBranch> inDoubt() {
             return List.of();
         }
     };
@@ -64,11 +62,11 @@ class PhaseTwoTest {
     @Test
     void unresponsiveDatabaseBlocksNoOrderOfAnother() {
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 1, Duration.ofMillis(300))) {
-            Map<BranchKey, BranchAnswer> first = phaseTwo.carryOut(Order.COMMIT, List.of(STUCK, ALSO_STUCK));
-            Map<BranchKey, BranchAnswer> second = phaseTwo.carryOut(Order.COMMIT, List.of(FINE));
+            Map<BranchKey, OrderResult> first = phaseTwo.carryOut(Order.COMMIT, List.of(STUCK, ALSO_STUCK));
+            Map<BranchKey, OrderResult> second = phaseTwo.carryOut(Order.COMMIT, List.of(FINE));
 
-            assertThat(first.values()).extracting(BranchAnswer::result).containsOnly(CommitResult.RETRY);
-            assertThat(second.values()).extracting(BranchAnswer::result).containsExactly(CommitResult.DONE);
+            assertThat(first.values()).extracting(OrderResult::result).containsOnly(CommitResult.RETRY);
+            assertThat(second.values()).extracting(OrderResult::result).containsExactly(CommitResult.DONE);
         } finally {
             release.countDown();
         }
@@ -81,7 +79,7 @@ class PhaseTwoTest {
                 List.of(new BranchKey(T, new BranchId("4.dboth")), new BranchKey(T, new BranchId("5.dboth")));
         try (PhaseTwo phaseTwo = new PhaseTwo(resource, 2, Duration.ofMinutes(1))) {
             assertThat(phaseTwo.carryOut(Order.COMMIT, both).values())
-                    .extracting(BranchAnswer::result)
+                    .extracting(OrderResult::result)
                     .containsExactly(CommitResult.DONE, CommitResult.DONE);
         }
     }

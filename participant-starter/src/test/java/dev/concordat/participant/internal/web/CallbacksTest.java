@@ -2,13 +2,13 @@ package dev.concordat.participant.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.ClusterLookup;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Limits;
 import java.nio.charset.StandardCharsets;
@@ -31,11 +31,11 @@ class CallbacksTest {
 
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final PhaseTwo phaseTwo = new PhaseTwo(
-            new BranchResource() {
+            new OrderHandler() {
                 @Override
-                public BranchAnswer carryOut(Order order, BranchKey branch) {
+                public OrderResult carryOut(Order order, BranchKey branch) {
                     done.add(order + " " + branch.branch());
-                    return new BranchAnswer(CommitResult.RETRY, "busy");
+                    return new OrderResult(CommitResult.RETRY, "busy");
                 }
 
                 @Override
@@ -44,7 +44,7 @@ class CallbacksTest {
                 }
 
                 @Override
-                public List<InDoubtBranch> inDoubt() {
+                public List<PreparedBranch> inDoubt() {
                     return List.of();
                 }
             },

@@ -2,14 +2,14 @@ package dev.concordat.participant.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.CommitResult;
@@ -199,25 +199,25 @@ class WebFuzzTest {
     }
 
     /** A resource that executes every order immediately. */
-    private record Recording(List<BranchKey> ordered) implements BranchResource {
+    private record Recording(List<BranchKey> ordered) implements OrderHandler {
 
         @Override
-        public BranchAnswer carryOut(Order order, BranchKey branch) {
+        public OrderResult carryOut(Order order, BranchKey branch) {
             ordered.add(branch);
             return switch (order) {
-                case PREPARE -> new BranchAnswer(Vote.READ_ONLY, null);
-                case COMMIT -> new BranchAnswer(CommitResult.DONE, null);
-                case ABORT -> new BranchAnswer(AbortResult.DONE, null);
+                case PREPARE -> new OrderResult(Vote.READ_ONLY, null);
+                case COMMIT -> new OrderResult(CommitResult.DONE, null);
+                case ABORT -> new OrderResult(AbortResult.DONE, null);
             };
         }
 
         @Override
-        public BranchAnswer withdraw(BranchKey branch) {
+        public OrderResult withdraw(BranchKey branch) {
             return carryOut(Order.ABORT, branch);
         }
 
         @Override
-        public List<InDoubtBranch> inDoubt() {
+        public List<PreparedBranch> inDoubt() {
             return List.of();
         }
     }

@@ -1,10 +1,10 @@
 package dev.concordat.test.internal;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.lifecycle.LocalDatabases;
 import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.Inquiry;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
@@ -88,7 +88,7 @@ final class Leftovers {
     private List<BranchKey> inDoubt() {
         return resources.stream()
                 .flatMap(resource -> resource.inDoubt().stream())
-                .map(InDoubtBranch::branch)
+                .map(PreparedBranch::branch)
                 .filter(branch -> !reported.contains(branch))
                 .distinct()
                 .toList();

@@ -1,20 +1,20 @@
 package dev.concordat.verification.probe;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.PreparedBranch;
 import java.util.List;
 
 /** Reports to the {@link Desk} before and after each prepare, commit and rollback, however the order was delivered. */
-record PhaseTwoMoments(BranchResource resource, Line desk) implements BranchResource {
+record PhaseTwoMoments(OrderHandler resource, Line desk) implements OrderHandler {
 
     @Override
-    public BranchAnswer carryOut(Order order, BranchKey branch) {
+    public OrderResult carryOut(Order order, BranchKey branch) {
         String transaction = branch.transaction().value();
         desk.say(new Word.Callback(order == Order.PREPARE ? Moment.ASKED_TO_PREPARE : Moment.TOLD, transaction));
-        BranchAnswer answer = resource.carryOut(order, branch);
+        OrderResult answer = resource.carryOut(order, branch);
         desk.say(new Word.Callback(order == Order.PREPARE ? Moment.PREPARED : Moment.OBEYED, transaction));
         return answer;
     }
@@ -25,7 +25,7 @@ record PhaseTwoMoments(BranchResource resource, Line desk) implements BranchReso
     }
 
     @Override
-    public BranchAnswer withdraw(BranchKey branch) {
+    public OrderResult withdraw(BranchKey branch) {
         return resource.withdraw(branch);
     }
 
@@ -35,7 +35,7 @@ record PhaseTwoMoments(BranchResource resource, Line desk) implements BranchReso
     }
 
     @Override
-    public List<InDoubtBranch> inDoubt() {
+    public List<PreparedBranch> inDoubt() {
         return resource.inDoubt();
     }
 }

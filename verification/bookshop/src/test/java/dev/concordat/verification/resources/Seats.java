@@ -1,5 +1,6 @@
 package dev.concordat.verification.resources;
 
+import java.util.concurrent.Semaphore;
 import java.io.IOException;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,10 @@ class Seats {
         "create table effect (item varchar(100), text varchar(200))", "create table fault (text varchar(200))"
     };
 
-    private final JdbcTemplate jdbc;
+    /** System property: handlers and external tries of items that begin with "doomed" never return. */
+static final String HANGS = "seats.hang";
+
+private final JdbcTemplate jdbc;
     private final List<String> outside = new CopyOnWriteArrayList<>();
 
     record Reservation(String code, Instant at) {}
@@ -115,9 +119,17 @@ class Seats {
         return jdbc.queryForList("select 1 from effect where item = ?", item).size();
     }
 
-    private void effect(String item, String text) {
+    /** Blocks until the process is killed. */
+static void hang() {
+ new Semaphore(0).acquireUninterruptibly();
+}
+
+private void effect(String item, String text) {
         jdbc.update("insert into effect values (?, ?)", item, text);
-        if (!jdbc.queryForList("select 1 from fault where text = ?", item + " " + text).isEmpty()) {
+        if (Boolean.getBoolean(HANGS) && item.startsWith("doomed") && text.matches("(confirm|cancel|charge).*")) {
+ hang();
+}
+if (!jdbc.queryForList("select 1 from fault where text = ?", item + " " + text).isEmpty()) {
             throw new IllegalStateException("planned fault in " + text);
         }
     }

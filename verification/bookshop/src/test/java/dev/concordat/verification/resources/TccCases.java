@@ -237,7 +237,17 @@ assertThat(Applications.command("status")).contains("reserve-seat", "planned fau
         assertThat(admin.queryForList("select state from concordat_tcc" + of)).isEmpty();
     }
 
-    private interface Work {
+    @Test
+void operatorResolvesARecordWhoseDecisionIsLost() {
+ BranchKey branch = newBranch();
+ asCall(branch, () -> seats.reserveSeat(item, 4));
+
+ admin.update("update concordat_tcc set resolution = 'confirm' where transaction_id = ?", branch.transaction().value());
+
+ awaitEffects("confirm 4", "try 4");
+}
+
+private interface Work {
         void run() throws Exception;
     }
 

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.delivery;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.client.Backlog;
 import dev.concordat.participant.internal.client.CallbackProbe;
@@ -13,6 +12,7 @@ import dev.concordat.participant.internal.delivery.Delivery.Status;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
+import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
@@ -55,7 +55,7 @@ final class ClusterDelivery {
             Settings settings,
             Lease lease,
             Cluster cluster,
-            BranchResource resource,
+            OrderHandler resource,
             PhaseTwo phaseTwo,
             ObservationRegistry observations) {
         this.settings = settings;

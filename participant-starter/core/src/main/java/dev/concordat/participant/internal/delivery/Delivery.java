@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.delivery;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.Lease;
+import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.ParticipantName;
 import io.micrometer.observation.ObservationRegistry;
@@ -54,7 +54,7 @@ public final class Delivery {
             Settings settings,
             Clusters clusters,
             Function<Cluster, Lease> leases,
-            BranchResource resource,
+            OrderHandler resource,
             PhaseTwo phaseTwo,
             ObservationRegistry observations) {
         this.settings = settings;

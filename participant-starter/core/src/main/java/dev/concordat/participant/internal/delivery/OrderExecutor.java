@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.delivery;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.client.CoordinatorObservation;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.BranchId;
@@ -54,7 +54,7 @@ final class OrderExecutor {
             new ExpiringCache<>(MAX_SHARED, SHARED_FOR, System::nanoTime);
 
     /** A commit that the first of two threads executes. */
-    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<BranchAnswer> answer) {}
+    private record SharedCommit(AtomicBoolean claimed, CompletableFuture<OrderResult> answer) {}
 
     /**
      * Creates an executor.
@@ -89,7 +89,7 @@ final class OrderExecutor {
         return results;
     }
 
-    private Map<BranchKey, BranchAnswer> answers(PollOrder order) {
+    private Map<BranchKey, OrderResult> answers(PollOrder order) {
         Order action = Order.valueOf(order.action().toUpperCase(Locale.ROOT));
         List<BranchKey> branches = order.branches().stream()
                 .map(call -> cluster.key(TransactionId.parse(call.transaction()), new BranchId(call.branch())))
@@ -102,8 +102,8 @@ final class OrderExecutor {
                 : phaseTwo.carryOut(action, branches);
     }
 
-    private Map<BranchKey, BranchAnswer> commit(
-            List<BranchKey> branches, Function<List<BranchKey>, Map<BranchKey, BranchAnswer>> work, Duration wait) {
+    private Map<BranchKey, OrderResult> commit(
+            List<BranchKey> branches, Function<List<BranchKey>, Map<BranchKey, OrderResult>> work, Duration wait) {
         long end = System.nanoTime() + wait.toNanos();
         Map<BranchKey, SharedCommit> claimed = new HashMap<>();
         Map<BranchKey, SharedCommit> awaited = new HashMap<>();
@@ -111,7 +111,7 @@ final class OrderExecutor {
             shared.get(key)
                     .ifPresent(commit -> (commit.claimed().getAndSet(true) ? awaited : claimed).put(key, commit));
         }
-        Map<BranchKey, BranchAnswer> answers = new LinkedHashMap<>(work.apply(
+        Map<BranchKey, OrderResult> answers = new LinkedHashMap<>(work.apply(
                 branches.stream().filter(key -> !awaited.containsKey(key)).toList()));
         claimed.forEach((key, commit) -> commit.answer().complete(answers.get(key)));
         awaited.forEach((key, commit) -> {
@@ -121,18 +121,18 @@ final class OrderExecutor {
         return answers;
     }
 
-    private static BranchAnswer await(Future<BranchAnswer> answer, long end) {
+    private static OrderResult await(Future<OrderResult> answer, long end) {
         try {
             return answer.get(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException | TimeoutException e) {
-            return new BranchAnswer(CommitResult.RETRY, "the commit is still in progress");
+            return new OrderResult(CommitResult.RETRY, "the commit is still in progress");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return new BranchAnswer(CommitResult.RETRY, "shutting down");
+            return new OrderResult(CommitResult.RETRY, "shutting down");
         }
     }
 
-    private static BranchResult result(BranchKey key, BranchAnswer answer) {
+    private static BranchResult result(BranchKey key, OrderResult answer) {
         String detail = answer.detail();
         return new BranchResult(
                 key.transaction().value(),

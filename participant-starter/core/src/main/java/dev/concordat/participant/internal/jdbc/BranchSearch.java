@@ -1,12 +1,12 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
 import dev.concordat.participant.internal.branch.BranchEvidence;
 import dev.concordat.participant.internal.branch.OrderRouting;
 import dev.concordat.participant.internal.branch.OrderRouting.Course;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.CommitResult;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,8 +58,7 @@ final class BranchSearch {
      * Executes an order in the candidate database that has the branch. {@code elsewhere} means that the branch may be
      * in none of the candidates.
      */
-    static BranchAnswer carryOut(
-            Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean elsewhere) {
+    static OrderResult carryOut(Order order, BranchKey key, List<ParticipatingDatabase> candidates, boolean elsewhere) {
         List<Optional<BranchEvidence>> found = new ArrayList<>();
         if (order != Order.ABORT) {
             candidates.forEach(database -> found.add(look(database, key)));
@@ -72,8 +71,7 @@ final class BranchSearch {
             return candidates.get(to.position()).resource().carryOut(order, key);
         }
         if (course instanceof Course.Answered answered) {
-            return new BranchAnswer(
-                    answered.answer().result(), answered.answer().detail());
+            return new OrderResult(answered.answer().result(), answered.answer().detail());
         }
         if (course instanceof Course.NotNow notNow) {
             return notNow(order, notNow.reason());
@@ -83,12 +81,12 @@ final class BranchSearch {
         BranchAction.Answer together = OrderRouting.together(order, answers);
         return together == null
                 ? notNow(order, "a database that may contain this branch is unreachable")
-                : new BranchAnswer(together.result(), together.detail());
+                : new OrderResult(together.result(), together.detail());
     }
 
-    private static BranchAnswer notNow(Order order, String reason) {
+    private static OrderResult notNow(Order order, String reason) {
         if (order == Order.COMMIT) {
-            return new BranchAnswer(CommitResult.RETRY, reason);
+            return new OrderResult(CommitResult.RETRY, reason);
         }
         throw new IllegalStateException(reason);
     }
@@ -106,7 +104,7 @@ final class BranchSearch {
 
     private static BranchAction.@Nullable Answer tryOne(ParticipatingDatabase database, Order order, BranchKey key) {
         try {
-            BranchAnswer answer = database.resource().carryOut(order, key);
+            OrderResult answer = database.resource().carryOut(order, key);
             return new BranchAction.Answer(answer.result(), answer.detail());
         } catch (RuntimeException e) {
             outOfReach(database, e);

@@ -1,13 +1,13 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.OrderRouting;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.CommitResult;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * database whose tag ends the branch id. If the id has no tag (the service had one database, or a caller chose the id),
  * {@link OrderRouting} finds the database that has the branch. Thread-safe.
  */
-public final class Databases implements BranchResource {
+public final class Databases implements OrderHandler {
 
     private static final int VALIDATION_SECONDS = 5;
     private static final String SEVERAL = "several";
@@ -248,17 +248,17 @@ public final class Databases implements BranchResource {
     }
 
     @Override
-    public BranchAnswer carryOut(Order order, BranchKey key) {
+    public OrderResult carryOut(Order order, BranchKey key) {
         List<ParticipatingDatabase> candidates = candidates(key);
         List<Object> before = marks(candidates);
-        BranchAnswer answer = carryOut(order, key, BranchSearch.onePerDatabase(candidates, key));
+        OrderResult answer = carryOut(order, key, BranchSearch.onePerDatabase(candidates, key));
         if (answer.result() != CommitResult.HAZARD) {
             return answer;
         }
         // After a restart, two entries for one database look like clones until both have reconnected.
         boolean regrouped = candidates.size() > 1 && !before.equals(marks(candidates));
         return regrouped || copies.isAnyUnknown() || mayBeOnStandby(key)
-                ? new BranchAnswer(
+                ? new OrderResult(
                         CommitResult.RETRY, "a database that may contain this branch is unreachable or a standby")
                 : answer;
     }
@@ -270,7 +270,7 @@ public final class Databases implements BranchResource {
                         .anyMatch(database -> database.isStandby() && (tagOf(key) != null || !isReplica(database)));
     }
 
-    private BranchAnswer carryOut(Order order, BranchKey key, List<ParticipatingDatabase> candidates) {
+    private OrderResult carryOut(Order order, BranchKey key, List<ParticipatingDatabase> candidates) {
         boolean elsewhere = order != Order.ABORT && mayBeUnseen(key);
         if (candidates.size() == 1 && !elsewhere) {
             return candidates.get(0).resource().carryOut(order, key);
@@ -300,7 +300,7 @@ public final class Databases implements BranchResource {
     }
 
     @Override
-    public BranchAnswer withdraw(BranchKey key) {
+    public OrderResult withdraw(BranchKey key) {
         List<ParticipatingDatabase> candidates = BranchSearch.onePerDatabase(candidates(key), key);
         for (ParticipatingDatabase database : candidates) {
             if (candidates.size() == 1 || database.resource().remembers(key)) {
@@ -312,8 +312,8 @@ public final class Databases implements BranchResource {
 
     /** Lists the branches of all reachable databases. Those of an unreachable one are listed once it is back. */
     @Override
-    public List<InDoubtBranch> inDoubt() {
-        List<InDoubtBranch> found = new ArrayList<>();
+    public List<PreparedBranch> inDoubt() {
+        List<PreparedBranch> found = new ArrayList<>();
         RuntimeException problem = null;
         int heard = 0;
         for (ParticipatingDatabase database : all()) {
@@ -330,7 +330,7 @@ public final class Databases implements BranchResource {
             throw problem;
         }
         return found.stream()
-                .sorted(Comparator.comparing(InDoubtBranch::age).reversed())
+                .sorted(Comparator.comparing(PreparedBranch::age).reversed())
                 .toList();
     }
 }

@@ -1,9 +1,9 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.internal.branch.Conversation.Worker;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.Vote;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +63,7 @@ final class HeldStay implements HeldEnlistment {
     @Override
     public Voted vote() {
         held.leave(this, End.KEPT);
-        BranchAnswer answer = held.vote();
+        OrderResult answer = held.vote();
         return new Voted(held.key().branch(), (Vote) answer.result(), answer.detail());
     }
 }

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Conversation.Asked;
 import dev.concordat.participant.internal.context.HeldEnlistment;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -268,14 +268,14 @@ final class HeldTransaction {
     }
 
     /** Returns the vote, which is the same for every request. */
-    BranchAnswer vote() {
+    OrderResult vote() {
         voting.lock();
         try {
             Asked asked = turns.ask();
             if (asked instanceof Asked.Voted before) {
-                return new BranchAnswer(before.vote(), null);
+                return new OrderResult(before.vote(), null);
             }
-            BranchAnswer answer = carryOut(asked);
+            OrderResult answer = carryOut(asked);
             Vote vote = (Vote) answer.result();
             turns.voted(vote);
             all.isOver(this, vote, deferred(), "it has voted already");
@@ -285,10 +285,10 @@ final class HeldTransaction {
         }
     }
 
-    private BranchAnswer carryOut(Asked asked) {
+    private OrderResult carryOut(Asked asked) {
         if (asked instanceof Asked.RollBack refusal) {
             line.rollBack();
-            return new BranchAnswer(Vote.REFUSED, refusal.reason());
+            return new OrderResult(Vote.REFUSED, refusal.reason());
         }
         if (asked instanceof Asked.Prepare) {
             return prepare();
@@ -296,12 +296,12 @@ final class HeldTransaction {
         throw new IllegalStateException("nothing to be carried out: " + asked);
     }
 
-    private BranchAnswer prepare() {
+    private OrderResult prepare() {
         line.take();
         try {
             BranchEnding.Ended ended = transaction.end(line.connection(), timeLeft());
             line.giveBack();
-            return new BranchAnswer(
+            return new OrderResult(
                     ended.vote(), ended.vote() == Vote.REFUSED ? "it could not be prepared: " + ended.problem() : null);
         } finally {
             line.leave();

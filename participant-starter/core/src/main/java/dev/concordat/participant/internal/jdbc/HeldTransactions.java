@@ -1,14 +1,14 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.LocalWork;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.sql.Connection;
@@ -239,11 +239,11 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Returns the vote of the branch that is or was held under this key; empty if there is none. */
-    Optional<BranchAnswer> vote(BranchKey key) {
+    Optional<OrderResult> vote(BranchKey key) {
         Optional<HeldTransaction> held = find(key);
         return held.isPresent()
                 ? Optional.of(held.get().vote())
-                : past.get(key).map(known -> new BranchAnswer(known.vote(), null));
+                : past.get(key).map(known -> new OrderResult(known.vote(), null));
     }
 
     /** Rolls back the branch if it is still held open, which is the only option after the decision. */
@@ -264,9 +264,9 @@ public final class HeldTransactions implements AutoCloseable {
     }
 
     /** Lists the held branches that wait for a vote, so that an inquiry can find out whether they are decided. */
-    List<InDoubtBranch> waiting() {
+    List<PreparedBranch> waiting() {
         return all().stream()
-                .map(held -> new InDoubtBranch(held.key(), held.age(), NEVER))
+                .map(held -> new PreparedBranch(held.key(), held.age(), NEVER))
                 .toList();
     }
 

@@ -1,8 +1,5 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchEvidence;
@@ -12,6 +9,9 @@ import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;
@@ -25,8 +25,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
-/** The {@link BranchResource} for the prepared transactions of one database. */
-public final class JdbcResource implements BranchResource {
+/** The {@link OrderHandler} for the prepared transactions of one database. */
+public final class JdbcResource implements OrderHandler {
 
     private final PreparedBranches branches;
     private final DeferredCallbacks callbacks;
@@ -133,7 +133,7 @@ public final class JdbcResource implements BranchResource {
     }
 
     @Override
-    public List<InDoubtBranch> inDoubt() {
+    public List<PreparedBranch> inDoubt() {
         return inDoubt(timeout -> timeout);
     }
 
@@ -141,22 +141,22 @@ public final class JdbcResource implements BranchResource {
      * {@code patience} maps the original timeout of a branch that this instance prepared to its effective timeout.
      * Other branches keep theirs, because only the preparing instance knows how long its decisions take.
      */
-    List<InDoubtBranch> inDoubt(UnaryOperator<Duration> patience) {
-        List<InDoubtBranch> all = new ArrayList<>();
+    List<PreparedBranch> inDoubt(UnaryOperator<Duration> patience) {
+        List<PreparedBranch> all = new ArrayList<>();
         branches.store()
                 .inDoubt(owner())
                 .forEach(branch -> all.add(
                         remembers(branch.branch())
-                                ? new InDoubtBranch(branch.branch(), branch.age(), patience.apply(branch.timeout()))
+                                ? new PreparedBranch(branch.branch(), branch.age(), patience.apply(branch.timeout()))
                                 : branch));
         all.addAll(held.waiting());
         return all;
     }
 
     @Override
-    public BranchAnswer carryOut(Order order, BranchKey key) {
+    public OrderResult carryOut(Order order, BranchKey key) {
         if (order == Order.PREPARE) {
-            Optional<BranchAnswer> vote = held.vote(key);
+            Optional<OrderResult> vote = held.vote(key);
             if (vote.isPresent()) {
                 return vote.get();
             }
@@ -176,7 +176,7 @@ public final class JdbcResource implements BranchResource {
     }
 
     @Override
-    public BranchAnswer withdraw(BranchKey key) {
+    public OrderResult withdraw(BranchKey key) {
         return settle(
                 Order.ABORT,
                 key,
@@ -184,8 +184,8 @@ public final class JdbcResource implements BranchResource {
     }
 
     /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */
-    private BranchAnswer settle(Order order, BranchKey key, PhaseTwoPlan plan) {
-        BranchAnswer answer = settlement.of(order, key, plan);
+    private OrderResult settle(Order order, BranchKey key, PhaseTwoPlan plan) {
+        OrderResult answer = settlement.of(order, key, plan);
         if (answer.result() == CommitResult.DONE || answer.result() == AbortResult.DONE) {
             branches.remembered().remove(key);
         }

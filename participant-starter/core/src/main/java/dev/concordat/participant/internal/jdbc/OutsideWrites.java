@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.CallSites;
+import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import java.sql.Connection;
@@ -57,7 +58,11 @@ public final class OutsideWrites {
 
     /** Whether the session has to be read-only. */
     boolean areRefused() {
-        return ready && mode == Mode.REFUSE;
+        return applies(Mode.REFUSE);
+    }
+
+    private boolean applies(Mode policy) {
+        return ready && mode == policy && !ExemptWrites.areActive();
     }
 
     /** Replaces the server's read-only error with an explanation, if the policy has caused it. */
@@ -76,7 +81,7 @@ public final class OutsideWrites {
 
     /** Called when the driver reports that a statement has written. */
     void written() {
-        if (ready && mode == Mode.WARN) {
+        if (applies(Mode.WARN)) {
             warn(sites.find());
         }
     }
@@ -86,7 +91,7 @@ public final class OutsideWrites {
      * exponential back-off for a call site that only reads: the first, second, fourth, eighth time and so on.
      */
     void committing(Connection connection, DriverView driver) throws SQLException {
-        if (!ready || mode != Mode.WARN) {
+        if (!applies(Mode.WARN)) {
             return;
         }
         String site = sites.find();

@@ -1,8 +1,8 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -280,7 +280,7 @@ public final class ParticipatingDatabase {
     }
 
     /** Lists the branches that wait for their decision. Their timeouts are shortened while slots are scarce. */
-    List<InDoubtBranch> inDoubt() {
+    List<PreparedBranch> inDoubt() {
         if (!draining && !mayWait()) {
             return resource.held().waiting();
         }

@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchAction;
@@ -12,6 +11,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.Performed;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Vote;
@@ -45,7 +45,7 @@ final class Settlement {
     }
 
     /** Executes one order for one branch. */
-    BranchAnswer of(Order order, BranchKey key, PhaseTwoPlan plan) {
+    OrderResult of(Order order, BranchKey key, PhaseTwoPlan plan) {
         long mark = server.mark();
         try {
             return follow(order, key, plan, mark);
@@ -57,7 +57,7 @@ final class Settlement {
         }
     }
 
-    private BranchAnswer follow(Order order, BranchKey key, PhaseTwoPlan plan, long mark) {
+    private OrderResult follow(Order order, BranchKey key, PhaseTwoPlan plan, long mark) {
         PhaseTwoPlan.Step step = plan.start();
         BranchStore.@Nullable Found seen = null;
         boolean replicated = false;
@@ -110,13 +110,13 @@ final class Settlement {
         return pending.isPresent() ? new PhaseTwoPlan.Step.Busy(pending.get()) : plan.fenced(kind);
     }
 
-    private BranchAnswer ended(BranchKey key, BranchAction.Answer answer) {
+    private OrderResult ended(BranchKey key, BranchAction.Answer answer) {
         if (answer.result() == CommitResult.DONE) {
             isOver(key, true);
         } else if (answer.result() == AbortResult.DONE) {
             isOver(key, false);
         }
-        return new BranchAnswer(answer.result(), answer.detail());
+        return new OrderResult(answer.result(), answer.detail());
     }
 
     private void isOver(BranchKey key, boolean committed) {
@@ -158,11 +158,11 @@ final class Settlement {
         return performed;
     }
 
-    private static BranchAnswer busy(Order order, String why) {
+    private static OrderResult busy(Order order, String why) {
         return switch (order) {
             case PREPARE -> throw new IllegalStateException(why + "; retry later");
-            case COMMIT -> new BranchAnswer(CommitResult.RETRY, why);
-            case ABORT -> new BranchAnswer(AbortResult.RETRY, why);
+            case COMMIT -> new OrderResult(CommitResult.RETRY, why);
+            case ABORT -> new OrderResult(AbortResult.RETRY, why);
         };
     }
 }

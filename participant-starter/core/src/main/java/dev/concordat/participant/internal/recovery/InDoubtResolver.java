@@ -1,12 +1,12 @@
 package dev.concordat.participant.internal.recovery;
 
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
 import dev.concordat.participant.internal.branch.WaitingSince;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesResponse;
@@ -28,7 +28,7 @@ public final class InDoubtResolver {
     private static final Duration BUDGET = Duration.ofSeconds(5);
 
     private final ParticipantName self;
-    private final BranchResource resource;
+    private final OrderHandler resource;
     private final Cluster cluster;
     private final PhaseTwo phaseTwo;
     private final RecoveryPlan.Bounds bounds;
@@ -41,7 +41,7 @@ public final class InDoubtResolver {
      * their order.
      */
     public InDoubtResolver(
-            ParticipantName self, BranchResource resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
+            ParticipantName self, OrderHandler resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
         this.self = self;
         this.resource = resource;
         this.cluster = cluster;
@@ -51,7 +51,7 @@ public final class InDoubtResolver {
 
     public InDoubtResolver(
             ParticipantName self,
-            BranchResource resource,
+            OrderHandler resource,
             CoordinatorClient coordinators,
             PhaseTwo phaseTwo,
             Duration grace) {
@@ -73,7 +73,7 @@ public final class InDoubtResolver {
         run(waiting(resource));
     }
 
-    static List<RecoveryPlan.Waiting> waiting(BranchResource resource) {
+    static List<RecoveryPlan.Waiting> waiting(OrderHandler resource) {
         return resource.inDoubt().stream()
                 .map(branch -> new RecoveryPlan.Waiting(branch.branch(), branch.age(), branch.timeout()))
                 .toList();

@@ -1,11 +1,11 @@
 package dev.concordat.participant.internal.recovery;
 
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.spi.PreparedBranch;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -29,7 +29,7 @@ public final class RecoveryAtStart implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofMillis(500);
     private static final int THREADS = 1;
 
-    private final BranchResource resource;
+    private final OrderHandler resource;
     private final Runnable inquiry;
     private final Supplier<List<BlockingBranch>> blocking;
     private final Bounds bounds;
@@ -52,7 +52,7 @@ public final class RecoveryAtStart implements AutoCloseable {
      * Creates the recovery for the branches of {@code owner} in the database of {@code resource}.
      */
     public static RecoveryAtStart to(
-            BranchResource resource,
+            OrderHandler resource,
             Supplier<List<BlockingBranch>> blocking,
             Gid.Owner owner,
             CoordinatorClient coordinators,
@@ -66,7 +66,7 @@ public final class RecoveryAtStart implements AutoCloseable {
     }
 
     RecoveryAtStart(
-            BranchResource resource,
+            OrderHandler resource,
             Runnable inquiry,
             Supplier<List<BlockingBranch>> blocking,
             PhaseTwo phaseTwo,
@@ -86,7 +86,7 @@ public final class RecoveryAtStart implements AutoCloseable {
         try {
             Set<BranchKey> former = resource.inDoubt().stream()
                     .filter(branch -> branch.age().compareTo(bounds.age()) >= 0)
-                    .map(InDoubtBranch::branch)
+                    .map(PreparedBranch::branch)
                     .collect(Collectors.toCollection(LinkedHashSet::new));
             work.repeat("resolve branches in doubt at startup", bounds.interval(), this::round);
             if (!former.isEmpty()) {
@@ -112,7 +112,7 @@ public final class RecoveryAtStart implements AutoCloseable {
         Set<BranchKey> left = new LinkedHashSet<>(former);
         while (true) {
             left.retainAll(
-                    resource.inDoubt().stream().map(InDoubtBranch::branch).collect(Collectors.toSet()));
+                    resource.inDoubt().stream().map(PreparedBranch::branch).collect(Collectors.toSet()));
             long now = System.nanoTime();
             if (left.isEmpty()) {
                 LOG.info(

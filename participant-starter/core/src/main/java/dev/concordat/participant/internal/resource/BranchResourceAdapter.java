@@ -4,42 +4,21 @@ import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.PreparedBranch;
-import dev.concordat.participant.spi.RollbackOutcome;
-import dev.concordat.participant.spi.VoteOutcome;
-import dev.concordat.protocol.AbortResult;
-import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.Vote;
 import java.util.List;
 
-/** Presents a {@link BranchResource} through the SPI. A result of the wrong type is an error, and implies no outcome. */
-public record BranchResourceAdapter(BranchResource target) implements DefaultResource {
+/** Executes orders through an application's own bean of the deprecated interface. */
+@SuppressWarnings("deprecation")
+public record BranchResourceAdapter(BranchResource target) implements OrderHandler {
 
     @Override
-    public VoteOutcome vote(BranchKey branch) {
-        BranchAnswer answer = target.carryOut(Order.PREPARE, branch);
-        return new VoteOutcome((Vote) answer.result(), answer.detail());
+    public OrderResult carryOut(Order order, BranchKey branch) {
+        return result(target.carryOut(order, branch));
     }
 
     @Override
-    public CommitOutcome commit(BranchKey branch) {
-        BranchAnswer answer = target.carryOut(Order.COMMIT, branch);
-        return new CommitOutcome((CommitResult) answer.result(), answer.detail());
-    }
-
-    @Override
-    public RollbackOutcome rollback(BranchKey branch) {
-        return rolledBack(target.carryOut(Order.ABORT, branch));
-    }
-
-    @Override
-    public RollbackOutcome withdraw(BranchKey branch) {
-        return rolledBack(target.withdraw(branch));
-    }
-
-    private static RollbackOutcome rolledBack(BranchAnswer answer) {
-        return new RollbackOutcome((AbortResult) answer.result(), answer.detail());
+    public OrderResult withdraw(BranchKey branch) {
+        return result(target.withdraw(branch));
     }
 
     @Override
@@ -55,7 +34,11 @@ public record BranchResourceAdapter(BranchResource target) implements DefaultRes
     @Override
     public List<PreparedBranch> inDoubt() {
         return target.inDoubt().stream()
-                .map(branch -> new PreparedBranch(branch.branch(), branch.age(), branch.timeout()))
+                .map(found -> new PreparedBranch(found.branch(), found.age(), found.timeout()))
                 .toList();
+    }
+
+    private static OrderResult result(BranchAnswer answer) {
+        return new OrderResult(answer.result(), answer.detail());
     }
 }

@@ -1,7 +1,5 @@
 package dev.concordat.participant.internal.resource;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.protocol.AbortResult;
@@ -38,7 +36,7 @@ public final class PhaseTwo implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PhaseTwo.class);
     private static final int MAX_WAITING = 4_096;
 
-    private final BranchResource resource;
+    private final OrderHandler resource;
     private final Duration patience;
     private final int size;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
@@ -47,7 +45,7 @@ public final class PhaseTwo implements AutoCloseable {
     /**
      * Creates an executor with {@code size} threads per lane of the resource, which returns within {@code patience}.
      */
-    public PhaseTwo(BranchResource resource, int size, Duration patience) {
+    public PhaseTwo(OrderHandler resource, int size, Duration patience) {
         this.resource = resource;
         this.size = size;
         this.patience = patience;
@@ -66,12 +64,12 @@ public final class PhaseTwo implements AutoCloseable {
     }
 
     /** Executes the order and returns a result per branch, except for votes that could not be determined. */
-    public Map<BranchKey, BranchAnswer> carryOut(Order order, Collection<BranchKey> branches) {
+    public Map<BranchKey, OrderResult> carryOut(Order order, Collection<BranchKey> branches) {
         return carryOut(order, branches, patience);
     }
 
     /** Executes the order with a different timeout. Work that takes longer continues in the background. */
-    public Map<BranchKey, BranchAnswer> carryOut(Order order, Collection<BranchKey> branches, Duration within) {
+    public Map<BranchKey, OrderResult> carryOut(Order order, Collection<BranchKey> branches, Duration within) {
         return run(order, branches, branch -> resource.carryOut(order, branch), within);
     }
 
@@ -79,7 +77,7 @@ public final class PhaseTwo implements AutoCloseable {
      * As {@link #carryOut}, for an order meant for another instance whose address this instance now has. Any branch
      * that this instance holds open under the same key is different work, and is rolled back.
      */
-    public Map<BranchKey, BranchAnswer> carryOutForAnother(Order order, Collection<BranchKey> branches) {
+    public Map<BranchKey, OrderResult> carryOutForAnother(Order order, Collection<BranchKey> branches) {
         return run(
                 order,
                 branches,
@@ -101,13 +99,13 @@ public final class PhaseTwo implements AutoCloseable {
         return gone;
     }
 
-    private Map<BranchKey, BranchAnswer> run(
-            Order order, Collection<BranchKey> branches, Function<BranchKey, BranchAnswer> work, Duration within) {
-        Map<BranchKey, FutureTask<BranchAnswer>> tasks = new LinkedHashMap<>();
-        List<FutureTask<BranchAnswer>> refused = new ArrayList<>();
+    private Map<BranchKey, OrderResult> run(
+            Order order, Collection<BranchKey> branches, Function<BranchKey, OrderResult> work, Duration within) {
+        Map<BranchKey, FutureTask<OrderResult>> tasks = new LinkedHashMap<>();
+        List<FutureTask<OrderResult>> refused = new ArrayList<>();
         for (BranchKey branch : branches) {
             tasks.computeIfAbsent(branch, key -> {
-                FutureTask<BranchAnswer> task = new FutureTask<>(() -> work.apply(key));
+                FutureTask<OrderResult> task = new FutureTask<>(() -> work.apply(key));
                 try {
                     lanes.computeIfAbsent(resource.lane(key), this::threads).execute(task);
                 } catch (RejectedExecutionException e) {
@@ -118,14 +116,13 @@ public final class PhaseTwo implements AutoCloseable {
         }
         refused.forEach(task -> task.cancel(false));
         long end = System.nanoTime() + within.toNanos();
-        Map<BranchKey, BranchAnswer> answers = new LinkedHashMap<>();
+        Map<BranchKey, OrderResult> answers = new LinkedHashMap<>();
         tasks.forEach(
                 (branch, task) -> answer(order, branch, task, end).ifPresent(answer -> answers.put(branch, answer)));
         return answers;
     }
 
-    private static Optional<BranchAnswer> answer(
-            Order order, BranchKey branch, FutureTask<BranchAnswer> task, long end) {
+    private static Optional<OrderResult> answer(Order order, BranchKey branch, FutureTask<OrderResult> task, long end) {
         if (task.isCancelled()) {
             return later(order, "too many branches are waiting");
         }
@@ -148,11 +145,11 @@ public final class PhaseTwo implements AutoCloseable {
         }
     }
 
-    private static Optional<BranchAnswer> later(Order order, String detail) {
+    private static Optional<OrderResult> later(Order order, String detail) {
         return switch (order) {
             case PREPARE -> Optional.empty();
-            case COMMIT -> Optional.of(new BranchAnswer(CommitResult.RETRY, detail));
-            case ABORT -> Optional.of(new BranchAnswer(AbortResult.RETRY, detail));
+            case COMMIT -> Optional.of(new OrderResult(CommitResult.RETRY, detail));
+            case ABORT -> Optional.of(new OrderResult(AbortResult.RETRY, detail));
         };
     }
 

@@ -69,7 +69,7 @@ public final class ResourceRegistry {
     }
 
     /** Returns the resource that the branch's id refers to; empty if this instance does not have it. */
-    Optional<ParticipantResource> of(BranchKey branch) {
+    public Optional<ParticipantResource> of(BranchKey branch) {
         Optional<String> name = ResourceTag.nameIn(branch.branch());
         return name.isEmpty() ? Optional.of(defaultResource) : name.map(named::get);
     }

@@ -1,8 +1,5 @@
 package dev.concordat.participant.internal.resource;
 
-import dev.concordat.participant.BranchAnswer;
-import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.ResourceTag;
@@ -29,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * restart. An order for a resource that this instance lacks is retried, because another instance or version may have it.
  * Thread-safe.
  */
-public final class ResourceRouter implements BranchResource {
+public final class ResourceRouter implements OrderHandler {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceRouter.class);
 
@@ -44,7 +41,7 @@ public final class ResourceRouter implements BranchResource {
     }
 
     @Override
-    public BranchAnswer carryOut(Order order, BranchKey branch) {
+    public OrderResult carryOut(Order order, BranchKey branch) {
         ParticipantResource resource = resources.of(branch).orElse(null);
         if (resource == null) {
             return missing(order, branch);
@@ -52,35 +49,35 @@ public final class ResourceRouter implements BranchResource {
         return switch (order) {
             case PREPARE -> {
                 VoteOutcome vote = resource.vote(branch);
-                yield new BranchAnswer(vote.vote(), vote.detail());
+                yield new OrderResult(vote.vote(), vote.detail());
             }
             case COMMIT -> committed(branch, resource.commit(branch));
             case ABORT -> rolledBack(branch, resource.rollback(branch));
         };
     }
 
-    private static BranchAnswer missing(Order order, BranchKey branch) {
+    private static OrderResult missing(Order order, BranchKey branch) {
         String reason = "this instance has no resource named '"
                 + ResourceTag.nameIn(branch.branch()).orElse("") + "'; start an instance that has it";
         return switch (order) {
             case PREPARE -> throw new IllegalStateException(reason);
-            case COMMIT -> new BranchAnswer(CommitResult.RETRY, reason);
-            case ABORT -> new BranchAnswer(AbortResult.RETRY, reason);
+            case COMMIT -> new OrderResult(CommitResult.RETRY, reason);
+            case ABORT -> new OrderResult(AbortResult.RETRY, reason);
         };
     }
 
-    private BranchAnswer committed(BranchKey branch, CommitOutcome outcome) {
+    private OrderResult committed(BranchKey branch, CommitOutcome outcome) {
         if (outcome.result() == CommitResult.DONE) {
             notifyListeners(branch, true);
         }
-        return new BranchAnswer(outcome.result(), outcome.detail());
+        return new OrderResult(outcome.result(), outcome.detail());
     }
 
-    private BranchAnswer rolledBack(BranchKey branch, RollbackOutcome outcome) {
+    private OrderResult rolledBack(BranchKey branch, RollbackOutcome outcome) {
         if (outcome.result() == AbortResult.DONE) {
             notifyListeners(branch, false);
         }
-        return new BranchAnswer(outcome.result(), outcome.detail());
+        return new OrderResult(outcome.result(), outcome.detail());
     }
 
     private void notifyListeners(BranchKey branch, boolean committed) {
@@ -107,7 +104,7 @@ public final class ResourceRouter implements BranchResource {
     }
 
     @Override
-    public BranchAnswer withdraw(BranchKey branch) {
+    public OrderResult withdraw(BranchKey branch) {
         return ResourceTag.nameIn(branch.branch()).isPresent()
                 ? carryOut(Order.ABORT, branch)
                 : rolledBack(branch, resources.defaultResource().withdraw(branch));
@@ -120,7 +117,7 @@ public final class ResourceRouter implements BranchResource {
 
     /** Lists the branches of all reachable resources, and fails only if none is reachable. */
     @Override
-    public List<InDoubtBranch> inDoubt() {
+    public List<PreparedBranch> inDoubt() {
         List<ParticipantResource> all = resources.all();
         List<PreparedBranch> found = new ArrayList<>();
         int failures = 0;
@@ -143,7 +140,6 @@ public final class ResourceRouter implements BranchResource {
         }
         return found.stream()
                 .sorted(Comparator.comparing(PreparedBranch::age).reversed())
-                .map(branch -> new InDoubtBranch(branch.branch(), branch.age(), branch.timeout()))
                 .toList();
     }
 }

@@ -64,6 +64,11 @@ final class MySqlTccStore extends TccStore {
     }
 
     @Override
+    boolean isKnownIntact() {
+        return false;
+    }
+
+    @Override
     String ifAbsent() {
         return "on duplicate key update branch = branch";
     }

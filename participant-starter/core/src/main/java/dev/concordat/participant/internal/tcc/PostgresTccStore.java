@@ -2,17 +2,28 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.Dialects;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.protocol.TransactionId;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Optional;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /** The statements for PostgreSQL, which opens and closes a record in one round trip each. */
 final class PostgresTccStore extends TccStore {
 
+    private static final Dialects DIALECTS = new Dialects();
+
+    private final DataSource dataSource;
+
     PostgresTccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
         super(dataSource, owner, table, fence);
+        this.dataSource = dataSource;
     }
 
     @Override
@@ -51,6 +62,18 @@ final class PostgresTccStore extends TccStore {
                         + ")",
                 participant(),
                 before.value());
+    }
+
+    @Override
+    boolean isKnownIntact() {
+        Connection connection = DataSourceUtils.getConnection(dataSource);
+        try {
+            return DIALECTS.of(connection).driver(connection).state() == DriverView.State.OPEN;
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Could not inspect the transaction", null, e);
+        } finally {
+            DataSourceUtils.releaseConnection(connection, dataSource);
+        }
     }
 
     @Override

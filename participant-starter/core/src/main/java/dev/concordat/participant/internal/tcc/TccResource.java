@@ -135,8 +135,9 @@ final class TccResource implements ParticipantResource {
             return Optional.of(end);
         }
         Optional<State> state = store.state(branch, false);
-        if (state.orElse(null) == State.CANCELLED) {
-            store.insertFenceRow(branch, State.CANCELLED);
+        if (state.orElse(null) == end) {
+            // A tombstone, or a record that an operator has closed, has no fence row yet.
+            store.insertFenceRow(branch, end);
         }
         return state;
     }
@@ -164,12 +165,20 @@ final class TccResource implements ParticipantResource {
     /** Omits branches whose handler is not due, so that recovery does not query their outcome every second. */
     @Override
     public List<PreparedBranch> inDoubt() {
-        return scan.open().stream()
-                // Several transaction managers may share one table.
-                .filter(open -> ResourceTag.nameIn(open.branch().branch())
-                        .filter(name::equals)
-                        .isPresent())
-                .filter(open -> backOff.pausedBy(open.branch()).isEmpty())
-                .toList();
+        List<PreparedBranch> waiting = new ArrayList<>();
+        for (TccStore.Open open : scan.open()) {
+            BranchKey branch = open.branch().branch();
+            // Several transaction managers may share one table.
+            if (!ResourceTag.nameIn(branch.branch()).equals(Optional.of(name))
+                    || backOff.pausedBy(branch).isPresent()) {
+                continue;
+            }
+            switch (String.valueOf(open.resolution())) {
+                case "confirm" -> commit(branch);
+                case "cancel" -> rollback(branch);
+                default -> waiting.add(open.branch());
+            }
+        }
+        return waiting;
     }
 }

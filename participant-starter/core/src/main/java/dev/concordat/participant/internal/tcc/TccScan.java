@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.tcc.TccStore.State;
-import dev.concordat.participant.spi.PreparedBranch;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -52,7 +51,7 @@ final class TccScan {
         }
     }
 
-    List<PreparedBranch> open() {
+    List<TccStore.Open> open() {
         boolean due = expected.getAndSet(false) || !last.isEmpty() || System.nanoTime() - scannedAt >= QUIET.toNanos();
         if (closed || !due || !database.isSupported()) {
             return List.of();
@@ -61,9 +60,8 @@ final class TccScan {
                 TccDatabase.NEW, status -> database.store().open());
         last = found;
         scannedAt = System.nanoTime();
-        List<PreparedBranch> open = found.stream().map(TccStore.Open::branch).toList();
-        findFinishedElsewhere(open.stream().map(PreparedBranch::branch).collect(Collectors.toSet()));
-        return open;
+        findFinishedElsewhere(found.stream().map(open -> open.branch().branch()).collect(Collectors.toSet()));
+        return found;
     }
 
     private void findFinishedElsewhere(Set<BranchKey> open) {

@@ -60,8 +60,16 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     /** The stored call of a try; the values are JSON. */
     record Call(String name, String arguments, @Nullable String result) {}
 
-    /** An open branch, and whether its handler has failed. */
-    record Open(PreparedBranch branch, boolean failing) {}
+    /**
+     * An open branch.
+     *
+     * @param failing whether its handler has failed
+     * @param resolution the outcome that an operator has set; null unless the decision was lost
+     */
+    record Open(
+            PreparedBranch branch,
+            boolean failing,
+            @Nullable String resolution) {}
 
     /** The table names are qualified, because the application may change its schema between transactions. */
     TccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
@@ -80,6 +88,9 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
 
     /** Deletes up to {@code limit} closed records of older transactions whose fence rows have been purged; returns how many. */
     abstract int purge(TransactionId before, int limit);
+
+    /** Whether the driver knows, without a round trip, that no statement of the current transaction has failed. */
+    abstract boolean isKnownIntact();
 
     /** The clause that makes an insert do nothing if its key exists. */
     abstract String ifAbsent();
@@ -117,7 +128,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
      * the database has rolled that write back, or will do so silently at the commit.
      */
     final void requireState(BranchKey key, State expected) {
-        if (state(key, false).orElse(null) != expected) {
+        if (!isKnownIntact() && state(key, false).orElse(null) != expected) {
             throw new IllegalStateException(
                     "the database rolled the local transaction back after an error that the method caught");
         }
@@ -144,7 +155,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     /** Lists the open branches. Failing ones come last, so that they cannot crowd out the others. */
     final List<Open> open() {
         return jdbc.query(
-                "select transaction_id, branch, coordinator, timeout_ms, failures, " + age() + " as age from " + table
+                "select transaction_id, branch, coordinator, timeout_ms, failures, resolution, " + age()
+                        + " as age from " + table
                         + " where " + OPEN + " and participant = ? order by failures, transaction_id limit "
                         + MAX_LISTED,
                 (row, number) -> new Open(
@@ -155,7 +167,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                                         new BranchId(row.getString("branch"))),
                                 Duration.ofMillis(Math.max(0, row.getLong("age"))),
                                 Duration.ofMillis(row.getLong("timeout_ms"))),
-                        row.getInt("failures") > 0),
+                        row.getInt("failures") > 0,
+                        row.getString("resolution")),
                 participant());
     }
 

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.web;
 
-import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.ClusterLookup;
 import dev.concordat.participant.internal.branch.OwningCluster;
+import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchResult;
@@ -106,12 +106,12 @@ public final class Callbacks {
         Order order = Order.valueOf(call.toUpperCase(Locale.ROOT));
         boolean meantForAnother =
                 request.instance() != null && !request.instance().equals(instance);
-        Map<BranchKey, BranchAnswer> answers =
+        Map<BranchKey, OrderResult> answers =
                 meantForAnother ? phaseTwo.carryOutForAnother(order, branches) : phaseTwo.carryOut(order, branches);
         return ResponseEntity.ok().contentType(MediaType.APPLICATION_JSON).body(json.writeBytes(response(answers)));
     }
 
-    private static CallbackResponse response(Map<BranchKey, BranchAnswer> answers) {
+    private static CallbackResponse response(Map<BranchKey, OrderResult> answers) {
         List<BranchResult> results = new ArrayList<>();
         answers.forEach((key, answer) -> results.add(new BranchResult(
                 key.transaction().value(), key.branch().value(), answer.result().wireName(), answer.detail())));

@@ -106,7 +106,8 @@ public final class BranchAdmission {
         }
     }
 
+    /** Without any slots there is nothing to wait for: readers and TCC branches work, and a writer is refused when it prepares. */
     private static SlotGate.Seen seen(Vitals vitals) {
-        return new SlotGate.Seen(vitals.slots(), vitals.prepared());
+        return new SlotGate.Seen(vitals.slots() == 0 ? Vitals.UNLIMITED : vitals.slots(), vitals.prepared());
     }
 }

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ public final class DataSourceRegistry implements DisposableBean {
     private final MemberStartup startup;
     private final Set<Member> examinedEarly = new LinkedHashSet<>();
     private volatile boolean examined;
+    private volatile BooleanSupplier preparingIsOptional = () -> false;
 
     /**
      * Settings for the registered databases.
@@ -105,6 +107,11 @@ public final class DataSourceRegistry implements DisposableBean {
         databases.isMade(name);
     }
 
+    /** Sets the condition under which a server may have prepared transactions disabled. Branches that write are then refused. */
+    public void preparingIsOptionalIf(BooleanSupplier condition) {
+        preparingIsOptional = condition;
+    }
+
     /** Records a DataSource that will be created at an unknown later time. */
     void expect(String name) {
         databases.expect(name);
@@ -130,7 +137,9 @@ public final class DataSourceRegistry implements DisposableBean {
                     connections,
                     database,
                     new DatabaseChecker(
-                            connections.dataSource(), database.resource().owner()));
+                            connections.dataSource(),
+                            database.resource().owner(),
+                            () -> !preparingIsOptional.getAsBoolean()));
             members.add(member);
 
             startup.meet(member);

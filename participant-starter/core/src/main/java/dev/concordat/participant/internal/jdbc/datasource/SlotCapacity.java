@@ -38,7 +38,7 @@ public final class SlotCapacity {
         Map<String, Demand> servers = new HashMap<>();
         for (Member member : members) {
             Vitals vitals = member.doctor().last();
-            if (vitals != null) {
+            if (vitals != null && vitals.slots() > 0) {
                 Demand demand = new Demand(member.source(), member.connections().applicationSize(), vitals.slots());
                 member.database()
                         .introduction()

@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.jdbc.dialect;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ public interface BranchStore {
     boolean isPrepared(Gid gid);
 
     /** Lists the participant's prepared branches, oldest first. */
-    List<InDoubtBranch> inDoubt(Gid.Owner owner);
+    List<PreparedBranch> inDoubt(Gid.Owner owner);
 
     /** Lists the same branches with the tables that they lock, as far as the product shows them. */
     List<BlockingBranch> blocking(Gid.Owner owner);

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,10 +23,17 @@ public final class DatabaseChecker {
     private final DataSource dataSource;
     private final Gid.Owner owner;
     private final DialectPart<DatabaseChecks> checks;
+    private final BooleanSupplier needsPreparing;
     private volatile @Nullable Vitals last;
 
     /** Creates a checker for the database of {@code dataSource}. */
     public DatabaseChecker(DataSource dataSource, Gid.Owner owner) {
+        this(dataSource, owner, () -> true);
+    }
+
+    /** Creates a checker that accepts a server without prepared transactions unless {@code needsPreparing}. */
+    public DatabaseChecker(DataSource dataSource, Gid.Owner owner, BooleanSupplier needsPreparing) {
+        this.needsPreparing = needsPreparing;
         this.dataSource = dataSource;
         this.owner = owner;
         this.checks = new DialectPart<>(dataSource, Dialect::checks);
@@ -34,6 +42,9 @@ public final class DatabaseChecker {
     /** Queries the database and stores the result for {@link #last}. */
     public Vitals examine() {
         Vitals vitals = checks.get().examine(owner);
+        if (vitals.slots() == 0 && !needsPreparing.getAsBoolean()) {
+            vitals = checks.get().withoutPreparing(vitals);
+        }
         last = vitals;
         return vitals;
     }

@@ -17,6 +17,11 @@ public interface DatabaseChecks {
     /** Queries the current state, in few round trips: this runs every second while branches are prepared. */
     Vitals examine(Gid.Owner owner);
 
+    /** Removes the findings that matter only to a service that needs prepared transactions. */
+    default Vitals withoutPreparing(Vitals vitals) {
+        return vitals;
+    }
+
     /** Runs the checks that are made once, after the migrations, and logs what is risky but allowed. */
     void examineOnce(String source, Gid.Owner owner);
 }

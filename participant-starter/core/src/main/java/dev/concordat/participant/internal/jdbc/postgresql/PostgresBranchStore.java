@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.branch.PhaseTwoPlan;
@@ -9,6 +8,7 @@ import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.TransactionId;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +69,7 @@ final class PostgresBranchStore implements BranchStore {
     }
 
     @Override
-    public List<InDoubtBranch> inDoubt(Gid.Owner owner) {
+    public List<PreparedBranch> inDoubt(Gid.Owner owner) {
         return prepared.all(owner);
     }
 

@@ -36,6 +36,12 @@ final class PostgresChecks implements DatabaseChecks {
                              where database = current_database() and starts_with(gid, 'concordat:')), 0) as oldest
             """;
 
+    private static final Diagnosis NO_SLOTS = new Diagnosis(
+            "max_prepared_transactions is 0, so PostgreSQL cannot prepare any transaction",
+            "Set max_prepared_transactions in postgresql.conf to at least the sum of the connection pool sizes"
+                    + " of all participants on this server (100 is a good start; on standbys at least the same)"
+                    + " and restart PostgreSQL.");
+
     private final DataSource dataSource;
 
     PostgresChecks(DataSource dataSource) {
@@ -89,6 +95,14 @@ final class PostgresChecks implements DatabaseChecks {
     }
 
     @Override
+    public Vitals withoutPreparing(Vitals vitals) {
+        List<Diagnosis> findings = vitals.findings().stream()
+                .filter(finding -> !finding.equals(NO_SLOTS))
+                .toList();
+        return new Vitals(vitals.slots(), vitals.prepared(), findings, vitals.oldestSeconds());
+    }
+
+    @Override
     public void examineOnce(String source, Gid.Owner owner) {
         ReplicationCheck.run(source, dataSource);
     }
@@ -97,11 +111,7 @@ final class PostgresChecks implements DatabaseChecks {
     static List<Diagnosis> findings(int slots, boolean hasFence, boolean canWriteFence) {
         List<Diagnosis> findings = new ArrayList<>();
         if (slots == 0) {
-            findings.add(new Diagnosis(
-                    "max_prepared_transactions is 0, so PostgreSQL cannot prepare any transaction",
-                    "Set max_prepared_transactions in postgresql.conf to at least the sum of the connection pool sizes"
-                            + " of all participants on this server (100 is a good start; on standbys at least the same)"
-                            + " and restart PostgreSQL."));
+            findings.add(NO_SLOTS);
         }
         if (!hasFence) {
             findings.add(new Diagnosis(

@@ -42,6 +42,11 @@ final class PostgresRefusals {
         String reason =
                 switch (String.valueOf(e.getSQLState())) {
                     case PostgresStates.FEATURE_NOT_SUPPORTED -> unpreparable(message);
+                    case PostgresStates.NOT_IN_PREREQUISITE_STATE ->
+                        message.contains("max_prepared_transactions")
+                                ? "it has written outside a @TccBranch method, but max_prepared_transactions is 0, so the write could not be undone and is"
+                                        + " rolled back. Move it into a @TccBranch method, or raise max_prepared_transactions and restart PostgreSQL"
+                                : null;
                     case PostgresStates.OBJECT_IN_USE -> heldTwice(message);
                     case PostgresStates.DUPLICATE_OBJECT ->
                         "another execution of this call has prepared the same branch on this database server";

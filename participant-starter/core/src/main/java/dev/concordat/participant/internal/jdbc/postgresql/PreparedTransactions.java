@@ -1,10 +1,10 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
-import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.Found;
+import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -67,7 +67,7 @@ final class PreparedTransactions {
                 .anyMatch(found -> found.gid().equals(gid));
     }
 
-    List<InDoubtBranch> all(Gid.Owner owner) {
+    List<PreparedBranch> all(Gid.Owner owner) {
         return jdbc.query(COLUMNS, (row, number) -> read(owner, row), Gid.prefix(owner)).stream()
                 .flatMap(Optional::stream)
                 .toList();
@@ -81,14 +81,14 @@ final class PreparedTransactions {
                 .toList();
     }
 
-    private Optional<InDoubtBranch> read(Gid.Owner owner, ResultSet row) throws SQLException {
+    private Optional<PreparedBranch> read(Gid.Owner owner, ResultSet row) throws SQLException {
         Found found = found(row);
         Duration age = Duration.ofMillis(atLeastZero(row.getLong("age")));
         Optional<Gid> ours = Gid.parse(owner, found.gid());
         if (ours.isPresent() && found.isForeign()) {
             warnOnce(found);
         }
-        return ours.map(gid -> new InDoubtBranch(gid.key(), age, gid.timeout()));
+        return ours.map(gid -> new PreparedBranch(gid.key(), age, gid.timeout()));
     }
 
     private void warnOnce(Found found) {
