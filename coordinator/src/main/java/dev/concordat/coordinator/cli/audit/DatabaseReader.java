@@ -129,6 +129,10 @@ final class DatabaseReader {
             List<PreparedBranch> prepared = new ArrayList<>();
             List<String> unreadable = new ArrayList<>();
             boolean preparedCutShort = prepared(connection, prepared, unreadable);
+            DatabaseReading.TccTable tccTable = TccReader.table(connection);
+            if (tccTable == DatabaseReading.TccTable.READ) {
+                preparedCutShort |= new TccReader(name, url, bounds).read(connection, prepared);
+            }
             ServerReading server = server(connection);
             boolean hasFence = FenceReader.exists(connection);
             FenceReader.Rows rows = hasFence ? query.read(connection) : FenceReader.Rows.NONE;
@@ -143,7 +147,8 @@ final class DatabaseReader {
                     hasFence ? FenceReader.oldestRow(connection) : null,
                     hasFence ? fence.participants(connection) : Collections.emptySortedSet(),
                     rows.cutShort(),
-                    preparedCutShort);
+                    preparedCutShort,
+                    tccTable);
         } catch (SQLException e) {
             throw DatabaseFailure.of(url, e);
         }

@@ -162,7 +162,9 @@ final class LostReport {
                     .put("url", urls.getOrDefault(branch.database(), ""))
                     .put("branch", branch.name().branch().value())
                     .put("participant", branch.name().participant().value())
-                    .put("gid", branch.gid())
+                    .put(
+                            branch.tcc() == null ? "gid" : "tcc",
+                            branch.tcc() == null ? branch.gid() : branch.tcc().method())
                     .put("ageSeconds", branch.age().toSeconds());
         }
     }

@@ -83,7 +83,8 @@ class ReportsTest {
                 NOW.minusSeconds(9_000),
                 new TreeSet<>(),
                 false,
-                false));
+                false,
+                DatabaseReading.TccTable.ABSENT));
         return new Evidence("concordat", NOW, readings, words, Homes.of(readings), false, purge);
     }
 

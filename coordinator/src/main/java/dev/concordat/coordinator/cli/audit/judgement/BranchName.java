@@ -28,4 +28,12 @@ public record BranchName(TransactionId transaction, BranchId branch, Participant
                         && other.participant().equals(participant.value()))
                 .findFirst();
     }
+
+    /**
+     * Whether the branch leaves its evidence in a database. The id of a branch of another kind of resource ends with {@code .0} and
+     * that resource's name; of those, only TCC branches use the fence.
+     */
+    boolean isInDatabase() {
+        return !branch.value().matches(".*\\.0(?!tcc)[a-z][a-z0-9]{2,7}");
+    }
 }

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param participants the participants with fence rows of the audited cluster, of any age
  * @param cutShort whether there were more rows than were read
  * @param preparedCutShort whether there were more prepared transactions than were read
+ * @param tccTable whether the open TCC branches are among {@code prepared}
  */
 public record DatabaseReading(
         String database,
@@ -30,7 +31,15 @@ public record DatabaseReading(
         @Nullable Instant oldestRow,
         SortedSet<String> participants,
         boolean cutShort,
-        boolean preparedCutShort) {
+        boolean preparedCutShort,
+        TccTable tccTable) {
+
+    /** The state of the table {@code concordat_tcc}. */
+    public enum TccTable {
+        ABSENT,
+        READ,
+        UNREADABLE
+    }
 
     public DatabaseReading {
         prepared = List.copyOf(prepared);
@@ -41,6 +50,6 @@ public record DatabaseReading(
 
     /** Whether the reading is complete, so that anything missing from it did not exist. */
     boolean isWhole() {
-        return !cutShort && !preparedCutShort;
+        return !cutShort && !preparedCutShort && tccTable != TccTable.UNREADABLE;
     }
 }

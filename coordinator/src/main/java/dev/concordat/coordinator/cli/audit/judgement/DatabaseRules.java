@@ -24,6 +24,15 @@ final class DatabaseRules {
                                     "There is no table concordat_fence here, so the outcomes of branches cannot be verified.",
                                     "If this is a participant's database, name its schema: --database='jdbc:postgresql:…?currentSchema=…'.")));
         }
+        if (reading.tccTable() == DatabaseReading.TccTable.UNREADABLE) {
+            found.add(Finding.ofDatabase(
+                    Severity.WARNING,
+                    Rule.CUT_SHORT,
+                    database,
+                    new Words(
+                            "This role may not read concordat_tcc, so open TCC branches and missing branches are not reported.",
+                            "GRANT SELECT ON concordat_tcc to the role of the audit.")));
+        }
         if (!reading.unreadable().isEmpty()) {
             found.add(Finding.ofDatabase(
                     Severity.WARNING,

@@ -21,7 +21,7 @@ final class Doubts {
                 waiting(
                         Rule.IN_DOUBT_FORGOTTEN,
                         branch,
-                        "It is prepared, and the coordinators have forgotten the transaction" + held(branch) + ".",
+                        state(branch) + ", and the coordinators have forgotten the transaction" + held(branch) + ".",
                         "Its participant aborts it after querying the outcome. Start the participant if it is down.");
             case Word.Lost lost ->
                 Finding.waiting(
@@ -30,7 +30,8 @@ final class Doubts {
                         branch.database(),
                         branch.age(),
                         new Words(
-                                        "It is prepared, and its decision, if any, is lost: the coordinators were restored from a"
+                                        state(branch)
+                                                + ", and its decision, if any, is lost: the coordinators were restored from a"
                                                 + " backup, and presume no outcome for transactions created up to "
                                                 + lost.until() + held(branch) + ".",
                                         "It must be completed manually. List the lost transactions, the evidence and the SQL,"
@@ -46,7 +47,7 @@ final class Doubts {
         return waiting(
                 Rule.IN_DOUBT_UNKNOWN,
                 branch,
-                "It is prepared, and no coordinator knows the transaction: its initiator is still"
+                state(branch) + ", and no coordinator knows the transaction: its initiator is still"
                         + " running, or has stopped"
                         + held(branch) + ".",
                 "No manual action: its participant has it aborted " + when
@@ -59,7 +60,7 @@ final class Doubts {
             return waiting(
                     Rule.IN_DOUBT_UNDECIDED,
                     branch,
-                    "It is prepared, and its transaction is " + view.status() + ": nothing is decided" + held(branch)
+                    state(branch) + ", and its transaction is " + view.status() + ": nothing is decided" + held(branch)
                             + "." + deadline,
                     "It is aborted after its deadline. If it is not, the cluster has no leader: see"
                             + " docs/operations.md, A coordinator is gone.");
@@ -69,7 +70,15 @@ final class Doubts {
             return waiting(
                     Rule.IN_DOUBT_LEFT_OUT,
                     branch,
-                    "It is prepared, and not in the decision to " + view.decision() + ": it will be rolled back"
+                    state(branch) + ", and not in the decision to " + view.decision() + ": it will be rolled back"
+                            + held(branch) + ".",
+                    BY_ITSELF);
+        }
+        if (Delivery.isAcknowledged(view, own) && branch.tcc() != null && "abort".equals(view.decision())) {
+            return waiting(
+                    Rule.IN_DOUBT_LEFT_OUT,
+                    branch,
+                    state(branch) + ", and an instance without it has acknowledged the abort: it will be cancelled"
                             + held(branch) + ".",
                     BY_ITSELF);
         }
@@ -80,7 +89,7 @@ final class Doubts {
                     branch.name(),
                     branch.database(),
                     new Words(
-                            "It is prepared, and acknowledged" + Delivery.when(own) + " that it is " + own.state()
+                            state(branch) + ", and acknowledged" + Delivery.when(own) + " that it is " + own.state()
                                     + held(branch) + ".",
                             "Was the database restored to an earlier time? The decision is " + view.decision()
                                     + ": its participant executes it after its next query."));
@@ -95,7 +104,7 @@ final class Doubts {
                 branch.database(),
                 branch.age(),
                 Delivery.words(
-                        "It is prepared, and decided to " + view.decision()
+                        state(branch) + ", and decided to " + view.decision()
                                 + "; the decision waits for the participant " + own.participant() + Delivery.text(own)
                                 + held(branch) + ".",
                         view,
@@ -106,7 +115,17 @@ final class Doubts {
         return Finding.waiting(rule, branch.name(), branch.database(), branch.age(), new Words(text, next));
     }
 
+    private static String state(PreparedBranch branch) {
+        return branch.tcc() == null
+                ? "It is prepared"
+                : "It is an open TCC branch of '" + branch.tcc().method() + "'";
+    }
+
     private static String held(PreparedBranch branch) {
+        if (branch.tcc() != null && branch.tcc().lastError() != null) {
+            return "; after " + branch.tcc().failures() + " attempts, "
+                    + branch.tcc().lastError();
+        }
         return branch.tables().isEmpty() ? "" : "; it holds locks on " + String.join(", ", branch.tables());
     }
 

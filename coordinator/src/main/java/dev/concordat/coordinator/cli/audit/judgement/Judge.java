@@ -31,7 +31,7 @@ public final class Judge {
         Set<String> servers = new TreeSet<>();
         for (DatabaseReading reading : evidence.databases()) {
             if (servers.add(reading.server().server())) {
-                found.addAll(ServerRules.judge(reading.database(), reading.server()));
+                found.addAll(ServerRules.judge(reading.database(), reading.server(), usesTcc(evidence, reading)));
             }
             found.addAll(DatabaseRules.judge(reading));
             reading.prepared().stream()
@@ -45,6 +45,13 @@ public final class Judge {
         }
         found.sort(WORST_FIRST);
         return List.copyOf(found);
+    }
+
+    private static boolean usesTcc(Evidence evidence, DatabaseReading onServer) {
+        return evidence.databases().stream()
+                .filter(reading ->
+                        reading.server().server().equals(onServer.server().server()))
+                .allMatch(reading -> reading.tccTable() != DatabaseReading.TccTable.ABSENT);
     }
 
     private static Finding foreign(PreparedBranch branch, String cluster) {
@@ -93,6 +100,8 @@ public final class Judge {
             if (word instanceof Word.Known known) {
                 known.view().branches().stream()
                         .filter(branch -> "prepared".equals(branch.vote()))
+                        .filter(branch -> BranchName.of(transaction.value(), branch.branch(), branch.participant())
+                                .isInDatabase())
                         .map(branch -> branch.participant())
                         .filter(participant -> evidence.homes().of(participant).isEmpty())
                         .forEach(participant -> missing.merge(

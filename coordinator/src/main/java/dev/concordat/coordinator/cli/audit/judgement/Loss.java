@@ -60,6 +60,13 @@ public record Loss(
 
     /** Returns the SQL that commits or rolls back a branch in its database. */
     public static String statement(PreparedBranch branch, boolean commit) {
+        if (branch.tcc() != null) {
+            // Only the participant can run the handler, which it does at its next scan.
+            return "UPDATE concordat_tcc SET resolution = '" + (commit ? "confirm" : "cancel")
+                    + "' WHERE transaction_id = '" + branch.name().transaction() + "' AND branch = '"
+                    + branch.name().branch() + "' AND participant = '"
+                    + branch.name().participant() + "';";
+        }
         return (commit ? "COMMIT" : "ROLLBACK") + " PREPARED '" + branch.gid() + "';";
     }
 }

@@ -3,18 +3,40 @@ package dev.concordat.coordinator.cli.audit.judgement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A prepared transaction that is a Concordat branch.
+ * A branch that waits for its outcome: a prepared transaction, or an open TCC record.
  *
  * @param database the database that contains it
  * @param cluster id of the coordinators that decide it
  * @param timeout the time after which its participant requests an abort if nothing is decided
  * @param age the time since it was prepared, by the database's clock
  * @param tables some of the tables that it holds locks on
+ * @param tcc null for a prepared transaction
  */
 public record PreparedBranch(
-        String database, String cluster, BranchName name, Duration timeout, Duration age, List<String> tables) {
+        String database,
+        String cluster,
+        BranchName name,
+        Duration timeout,
+        Duration age,
+        List<String> tables,
+        @Nullable Tcc tcc) {
+
+    /**
+     * The record of a TCC branch.
+     *
+     * @param method the name of its {@code @TccBranch}
+     * @param lastError the last failure of its confirm or cancel
+     */
+    public record Tcc(String method, int failures, @Nullable String lastError) {}
+
+    /** Creates the branch of a prepared transaction. */
+    public PreparedBranch(
+            String database, String cluster, BranchName name, Duration timeout, Duration age, List<String> tables) {
+        this(database, cluster, name, timeout, age, tables, null);
+    }
 
     /** The prefix of the names of all Concordat prepared transactions. */
     public static final String SCHEME = "concordat:";

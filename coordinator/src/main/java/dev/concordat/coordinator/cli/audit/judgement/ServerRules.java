@@ -16,8 +16,12 @@ final class ServerRules {
 
     private ServerRules() {}
 
-    /** Returns the findings for the server of {@code database}. */
-    static List<Finding> judge(String database, ServerReading server) {
+    /**
+     * Returns the findings for the server of {@code database}.
+     *
+     * @param usesTcc whether all its audited databases have TCC records, and so may do without prepared transactions
+     */
+    static List<Finding> judge(String database, ServerReading server, boolean usesTcc) {
         List<Finding> found = new ArrayList<>();
         if (!server.fsync()) {
             found.add(Finding.ofDatabase(
@@ -46,7 +50,9 @@ final class ServerRules {
                             "synchronous_commit is off: tombstones that were acknowledged can be lost when power fails.",
                             "Set synchronous_commit = on, for the server and for the participant's role.")));
         }
-        found.addAll(slots(database, server));
+        if (server.slots() > 0 || !usesTcc) {
+            found.addAll(slots(database, server));
+        }
         if (server.oldestXidAge() > server.freezeMaxAge() / 2) {
             found.add(Finding.ofDatabase(
                     Severity.WARNING,

@@ -147,7 +147,9 @@ final class TransactionRules {
     }
 
     private void judgePrepared(PreparedBranch branch) {
+        // A starter without TCC support leaves a tombstone on an abort; the record is cancelled after the next inquiry.
         boolean ended = facts.fence().stream()
+                .filter(row -> row.isWork() || branch.tcc() == null)
                 .anyMatch(row ->
                         row.name().equals(branch.name()) && row.database().equals(branch.database()));
         if (ended) {
@@ -206,7 +208,9 @@ final class TransactionRules {
                                 + branch.participant() + Delivery.text(branch)
                                 + (hasRow(name)
                                         ? ", which has ended the branch and not acknowledged it."
-                                        : isWhole() ? ". In no given database is the branch prepared." : ".")
+                                        : isWhole() && name.isInDatabase()
+                                                ? ". In no given database is the branch prepared."
+                                                : ".")
                                 + purgeNote(),
                         view,
                         branch)));
@@ -219,6 +223,7 @@ final class TransactionRules {
         List<DatabaseReading> homes = homes(branch);
         return "commit".equals(view.decision())
                 && isDecidedToCommit(branch)
+                && name.isInDatabase()
                 && !hasRow(name)
                 && !mayBePurged()
                 && !homes.isEmpty()
@@ -252,7 +257,11 @@ final class TransactionRules {
      * the row may have been purged.
      */
     private void judgeAcknowledged(TransactionView view, BranchView branch, BranchName name) {
-        if (hasRow(name) || facts.isPrepared(name) || mayBePurged() || !rowMustBeThere(view, branch)) {
+        if (!name.isInDatabase()
+                || hasRow(name)
+                || facts.isPrepared(name)
+                || mayBePurged()
+                || !rowMustBeThere(view, branch)) {
             return;
         }
         found.add(Finding.of(

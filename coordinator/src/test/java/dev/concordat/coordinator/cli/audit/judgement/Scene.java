@@ -35,6 +35,7 @@ final class Scene {
     private long foreignRows;
     private boolean cutShort;
     private boolean preparedCutShort;
+    private DatabaseReading.TccTable tccTable = DatabaseReading.TccTable.ABSENT;
     private boolean listCutShort;
     private boolean summary;
     private Purge purge = Purge.OFF;
@@ -65,6 +66,23 @@ final class Scene {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(seconds),
                 List.of("account")));
+        return this;
+    }
+
+    Scene openTcc(String branch, String participant, @Nullable String error) {
+        prepared.add(new PreparedBranch(
+                "a",
+                CLUSTER,
+                name(branch, participant),
+                Duration.ofSeconds(30),
+                Duration.ofSeconds(5),
+                List.of(),
+                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error)));
+        return tccTable(DatabaseReading.TccTable.READ);
+    }
+
+    Scene tccTable(DatabaseReading.TccTable state) {
+        tccTable = state;
         return this;
     }
 
@@ -234,7 +252,8 @@ final class Scene {
                 oldestRow,
                 first ? new TreeSet<>() : everOfB,
                 first && cutShort,
-                first && preparedCutShort);
+                first && preparedCutShort,
+                first ? tccTable : DatabaseReading.TccTable.ABSENT);
     }
 
     private ServerReading startedAt(Instant started) {
