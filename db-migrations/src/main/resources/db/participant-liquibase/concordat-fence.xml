@@ -7,4 +7,7 @@
   <changeSet id="concordat-fence-1" author="concordat" dbms="postgresql">
     <sqlFile path="db/participant/V1__concordat_fence.sql" splitStatements="false"/>
   </changeSet>
+  <changeSet id="concordat-fence-mysql-1" author="concordat" dbms="mysql,mariadb">
+    <sqlFile path="db/participant-mysql/V1__concordat_fence.sql" stripComments="true"/>
+  </changeSet>
 </databaseChangeLog>

@@ -139,7 +139,9 @@ public final class ParticipatingDatabase {
     private static boolean learn(
             String source, AtomicReference<@Nullable ConnectionMetadata> known, ConnectionMetadata now) {
         ConnectionMetadata before = known.getAndSet(now);
-        if (before != null && !before.database().sharesOriginWith(now.database())) {
+        if (before != null
+                && !before.database().sharesOriginWith(now.database())
+                && !before.database().isProvisionalFor(now.database())) {
             LOG.warn(
                     "The DataSource now connects to a different database, so this instance cannot finish"
                             + " the branches prepared in the previous one, dataSource={}, before={}, now={}",

@@ -78,6 +78,13 @@ final class MemberStartup {
         }
         try {
             complete.accept(member.database());
+            if (member.database()
+                    .introduction()
+                    .filter(known -> !known.database().hasStableTag())
+                    .isPresent()) {
+                // A database may get its lasting id together with the fence table.
+                member.database().refresh();
+            }
             member.doctor().examineAtStart(member.source());
         } catch (UnfitDatabaseException e) {
             throw e.of(member.source());

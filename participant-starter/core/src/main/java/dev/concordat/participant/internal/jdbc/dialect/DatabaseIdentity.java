@@ -43,6 +43,11 @@ public record DatabaseIdentity(String server, long oid, long started, String tag
         return !server.startsWith("started ");
     }
 
+    /** Whether this is the same database on the same server, as it was known before it had a lasting id. */
+    public boolean isProvisionalFor(DatabaseIdentity other) {
+        return !hasStableTag() && oid == other.oid && started == other.started;
+    }
+
     /** Returns a key that is equal for all databases of one running server. */
     public String process() {
         return server + "/" + started;

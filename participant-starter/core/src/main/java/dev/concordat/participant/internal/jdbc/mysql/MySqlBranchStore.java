@@ -1,0 +1,138 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.branch.PhaseTwoPlan;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.recovery.BlockingBranch;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.protocol.TransactionId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
+
+/** The branches of one schema in MySQL or MariaDB. The server's response to XA COMMIT proves nothing; the fence does. */
+final class MySqlBranchStore implements BranchStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MySqlBranchStore.class);
+
+    private final MySqlDatabase database;
+    private final XaRecover prepared;
+    private final TableEngines engines;
+
+    MySqlBranchStore(MySqlDatabase database) {
+        this.database = database;
+        this.prepared = new XaRecover(database);
+        this.engines = new TableEngines(database);
+    }
+
+    @Override
+    public OpenBranch open(BranchStart start) {
+        return new XaBranch(start, database, engines, prepared);
+    }
+
+    /** Any user may finish any prepared transaction. */
+    @Override
+    public Optional<Found> find(Gid.Owner owner, BranchKey key) {
+        return prepared.find(owner, key).map(gid -> new Found(gid.format(), "", "", true, false));
+    }
+
+    @Override
+    public boolean isPrepared(Gid gid) {
+        return prepared.all().contains(Xid.of(gid, database.schema()));
+    }
+
+    @Override
+    public List<PreparedBranch> inDoubt(Gid.Owner owner) {
+        return prepared.list(owner).ours().stream()
+                .map(branch -> new PreparedBranch(
+                        branch.gid().key(), branch.age(), branch.gid().timeout()))
+                .toList();
+    }
+
+    /** The locks of a prepared transaction cannot be seen without privileges. */
+    @Override
+    public List<BlockingBranch> blocking(Gid.Owner owner) {
+        return prepared.list(owner).ours().stream()
+                .map(branch ->
+                        new BlockingBranch(branch.gid().key(), Instant.now().minus(branch.age()), List.of()))
+                .toList();
+    }
+
+    @Override
+    public Performed commit(Gid.Owner owner, String text, @Nullable String role) {
+        Gid gid = Gid.parse(owner, text).orElseThrow();
+        PhaseTwoPlan.Effect effect = finish("xa commit ", gid);
+        if (effect == PhaseTwoPlan.Effect.DONE && !isCommitted(gid)) {
+            LOG.error(
+                    "The server reported a commit that did not happen. The branch keeps its locks, and is committed after the"
+                            + " database server has been restarted, transaction={}, branch={}",
+                    gid.key().transaction(),
+                    gid.key().branch());
+            return new Performed(PhaseTwoPlan.Effect.BUSY, false);
+        }
+        return new Performed(effect, effect == PhaseTwoPlan.Effect.DONE);
+    }
+
+    private boolean isCommitted(Gid gid) {
+        return database.jdbc()
+                .queryForList(database.fence().selectKind(gid.owner(), gid.key()), String.class)
+                .contains("work");
+    }
+
+    @Override
+    public Performed rollBack(Gid.Owner owner, String gid, @Nullable String role) {
+        return new Performed(finish("xa rollback ", Gid.parse(owner, gid).orElseThrow()), false);
+    }
+
+    private PhaseTwoPlan.Effect finish(String command, Gid gid) {
+        try {
+            database.jdbc().execute(command + Xid.of(gid, database.schema()).sql());
+            return PhaseTwoPlan.Effect.DONE;
+        } catch (DataAccessException e) {
+            return switch (MySqlErrors.of(e)) {
+                // Finished, being finished, or still bound to its session; the next query shows which.
+                case MySqlErrors.XA_UNKNOWN, MySqlErrors.XA_ROLLED_BACK -> PhaseTwoPlan.Effect.OVERTAKEN;
+                default -> throw e;
+            };
+        }
+    }
+
+    /** A transaction that the server no longer lists, or not yet again, still holds the lock on its fence row. */
+    @Override
+    public Optional<String> stillPending(Gid.Owner owner, BranchKey key) {
+        String locking = database.fence().selectKind(owner, key)
+                + (database.isMariaDb() ? " lock in share mode nowait" : " for share nowait");
+        try {
+            if (!database.jdbc().queryForList(locking, String.class).isEmpty()) {
+                return Optional.of("the branch has just been finished");
+            }
+        } catch (DataAccessException e) {
+            if (MySqlErrors.of(e) != MySqlErrors.LOCK_TIMEOUT && MySqlErrors.of(e) != MySqlErrors.LOCK_NOWAIT) {
+                throw e;
+            }
+            return Optional.of("a transaction that XA RECOVER does not list holds the fence row of this branch."
+                    + " If that lasts, restart the database server, which then lists it again");
+        }
+        String readOnly = database.jdbc().queryForObject("select @@read_only", String.class);
+        return MySqlMetadata.isOn(String.valueOf(readOnly))
+                ? Optional.of("the database is read-only, so it may be a replica")
+                : Optional.empty();
+    }
+
+    @Override
+    public List<String> holders(Gid.Owner owner, TransactionId transaction) {
+        return MySqlConversation.holders(database, owner, transaction);
+    }
+
+    @Override
+    public void forget() {
+        database.forget();
+    }
+}

@@ -1,0 +1,140 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import java.sql.DatabaseMetaData;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
+
+/** Checks the version and settings of a MySQL or MariaDB server, the user's privileges, and the tables. */
+final class MySqlChecks implements DatabaseChecks {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MySqlChecks.class);
+
+    private final MySqlDatabase database;
+    private final XaRecover prepared;
+
+    MySqlChecks(MySqlDatabase database) {
+        this.database = database;
+        this.prepared = new XaRecover(database);
+    }
+
+    /** Uses the given connection only, because the pool may have no second one. */
+    @Override
+    public void requireSupported(DatabaseMetaData product) throws SQLException {
+        JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(product.getConnection(), true));
+        try {
+            List<Diagnosis> findings = new ArrayList<>(variables(jdbc).findings());
+            if (findings.isEmpty()) {
+                missingPrivilege(jdbc).ifPresent(findings::add);
+            }
+            if (jdbc.queryForObject("select database()", String.class) == null) {
+                findings.add(new Diagnosis(
+                        "the JDBC URL names no database, so the fence table has no place",
+                        "Add the database to the URL."));
+            }
+            if (!findings.isEmpty()) {
+                throw new UnfitDatabaseException(findings);
+            }
+        } catch (DataAccessException e) {
+            throw new SQLException("Could not check the server", e);
+        }
+    }
+
+    private static ServerVariables variables(JdbcTemplate jdbc) {
+        Map<String, String> values = new HashMap<>();
+        jdbc.query(ServerVariables.QUERY, row -> {
+            values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
+        });
+        return new ServerVariables(values);
+    }
+
+    private static Optional<Diagnosis> missingPrivilege(JdbcTemplate jdbc) {
+        try {
+            jdbc.query("xa recover", row -> {});
+            return Optional.empty();
+        } catch (DataAccessException e) {
+            if (MySqlErrors.of(e) != MySqlErrors.XA_ERROR && MySqlErrors.of(e) != MySqlErrors.PRIVILEGE_MISSING) {
+                throw e;
+            }
+            return Optional.of(new Diagnosis(
+                    "the user lacks XA_RECOVER_ADMIN, so it cannot find its prepared branches",
+                    "Run GRANT XA_RECOVER_ADMIN ON *.* TO " + MySqlFenceSchema.account(user(jdbc)) + "."));
+        }
+    }
+
+    private static String user(JdbcTemplate jdbc) {
+        return String.valueOf(jdbc.queryForObject("select current_user()", String.class));
+    }
+
+    @Override
+    public Vitals examine(Gid.Owner owner) {
+        if (!hasFence()) {
+            return new Vitals(Vitals.UNLIMITED, List.of(), List.of(missingFence()), 0);
+        }
+        XaRecover.Listing listing = prepared.list(owner);
+        List<String> names = Stream.concat(
+                        listing.ours().stream().map(branch -> branch.gid().format()),
+                        listing.others().stream().map(Xid::toString))
+                .toList();
+        long oldest = listing.ours().isEmpty() ? 0 : listing.ours().get(0).age().toSeconds();
+        return new Vitals(Vitals.UNLIMITED, names, List.of(), oldest);
+    }
+
+    private boolean hasFence() {
+        try {
+            return !database.jdbc().queryForList(MySqlFenceSchema.PRESENT).isEmpty();
+        } catch (DataAccessException e) {
+            if (MySqlErrors.isTableUnavailable(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private Diagnosis missingFence() {
+        return new Diagnosis(
+                "the table " + FenceTable.NAME + " is missing or cannot be read, or " + MySqlDatabase.IDENTITY + " is",
+                "Set concordat.participant.initialize-schema=always, or create the tables in your own migrations with "
+                        + MySqlFenceSchema.FLYWAY_LOCATION
+                        + " (Flyway) or db/participant-liquibase/concordat-fence.xml (Liquibase). If they exist, run: "
+                        + MySqlFenceSchema.grants(user(database.jdbc())).replace('\n', ' '));
+    }
+
+    @Override
+    public void examineOnce(String source, Gid.Owner owner) {
+        new XaTrial(database, owner).run().ifPresent(finding -> {
+            throw new UnfitDatabaseException(List.of(finding));
+        });
+        variables(database.jdbc())
+                .risks()
+                .forEach(risk -> LOG.warn(
+                        "A crash of this database can leave a global transaction half committed, dataSource={}, problem={}, remedy={}",
+                        source,
+                        risk.problem(),
+                        risk.remedy()));
+        List<String> tables = new TableEngines(database).nonTransactional();
+        if (!tables.isEmpty()) {
+            LOG.warn(
+                    "These tables are non-transactional, and writes to them are rejected in global transactions. Convert them with"
+                            + " ALTER TABLE ... ENGINE=InnoDB, dataSource={}, tables={}",
+                    source,
+                    tables);
+        }
+    }
+}

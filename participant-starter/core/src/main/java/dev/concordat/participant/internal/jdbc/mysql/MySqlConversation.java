@@ -1,0 +1,78 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.protocol.TransactionId;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The conversation of one branch. Sessions have no name that others can read without privileges, so the holder inserts
+ * a fence row of the kind {@code held}, which other instances read uncommitted. The row is deleted before the
+ * transaction is prepared.
+ */
+final class MySqlConversation implements ConversationSql {
+
+    /** Begins the {@code branch} column of such a row; no branch id does. */
+    private static final String MARK = "~";
+
+    private final MySqlDatabase database;
+    private final Gid.Owner owner;
+    private final BranchKey key;
+    private final long session;
+    private @Nullable String marked;
+
+    MySqlConversation(MySqlDatabase database, Gid.Owner owner, BranchKey key, long session) {
+        this.database = database;
+        this.owner = owner;
+        this.key = key;
+        this.session = session;
+    }
+
+    static List<String> holders(MySqlDatabase database, Gid.Owner owner, TransactionId transaction) {
+        return database.queryUncommitted(
+                "select branch" + rows(database, owner, transaction) + " and kind = 'held'",
+                (row, number) -> row.getString(1).substring(MARK.length()));
+    }
+
+    private static String rows(MySqlDatabase database, Gid.Owner owner, TransactionId transaction) {
+        return " from " + database.fence().name() + " where transaction_id = '" + transaction + "' and participant = '"
+                + owner.participant() + "'";
+    }
+
+    @Override
+    public String mark(TransactionId transaction, String mark) {
+        marked = MARK + mark;
+        return "insert into " + database.fence().name()
+                + " (transaction_id, branch, participant, kind, coordinator) values ('" + transaction + "', '" + marked
+                + "', '" + owner.participant() + "', 'held', '" + owner.clusterOf(key) + "')";
+    }
+
+    /** Returns the statement that deletes the mark, if the transaction has one. */
+    Optional<String> unmark() {
+        return Optional.ofNullable(marked)
+                .map(branch -> "delete" + rows(database, owner, key.transaction()) + " and branch = '" + branch + "'");
+    }
+
+    /** The access mode cannot change within a transaction, so writes of read-only work are enlisted like any other. */
+    @Override
+    public String savepoint(String name, @Nullable String readingSince, boolean onlyReads) {
+        return "savepoint " + name;
+    }
+
+    @Override
+    public Optional<String> endReadOnly(String readingSince) {
+        return Optional.empty();
+    }
+
+    @Override
+    public void cancel(Connection connection) throws SQLException {
+        try (Connection other = database.dataSource().getConnection()) {
+            MySqlDatabase.execute(other, "kill query " + session);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.RowMapper;
+import org.springframework.jdbc.core.StatementCallback;
+
+/** One schema, as the connections of phase two reach it. Thread-safe. */
+final class MySqlDatabase {
+
+    static final String IDENTITY = "concordat_identity";
+
+    private final DataSource dataSource;
+    private final JdbcTemplate jdbc;
+    private final AtomicReference<@Nullable Facts> facts = new AtomicReference<>();
+
+    private record Facts(String schema, boolean mariaDb, FenceTable fence) {}
+
+    MySqlDatabase(DataSource dataSource) {
+        this.dataSource = dataSource;
+        this.jdbc = new JdbcTemplate(dataSource);
+    }
+
+    DataSource dataSource() {
+        return dataSource;
+    }
+
+    JdbcTemplate jdbc() {
+        return jdbc;
+    }
+
+    /** Returns the schema's name; the empty string if the URL names none. */
+    String schema() {
+        return facts().schema();
+    }
+
+    boolean isMariaDb() {
+        return facts().mariaDb();
+    }
+
+    FenceTable fence() {
+        return facts().fence();
+    }
+
+    void forget() {
+        facts.set(null);
+    }
+
+    private Facts facts() {
+        Facts known = facts.get();
+        if (known == null) {
+            known = jdbc.query(
+                            "select coalesce(database(), ''), version()",
+                            (row, number) -> new Facts(
+                                    row.getString(1),
+                                    row.getString(2).contains("MariaDB"),
+                                    new FenceTable(quoted(row.getString(1)) + "." + FenceTable.NAME)))
+                    .get(0);
+            facts.set(known);
+        }
+        return known;
+    }
+
+    static String quoted(String name) {
+        return "`" + name.replace("`", "``") + "`";
+    }
+
+    /** Runs a query that also sees the rows of open and prepared transactions. Its result never proves an outcome. */
+    <T> List<T> queryUncommitted(String sql, RowMapper<T> mapper) {
+        return Objects.requireNonNull(jdbc.execute((StatementCallback<List<T>>) statement -> {
+            statement.execute("set transaction isolation level read uncommitted");
+            try (ResultSet row = statement.executeQuery(sql)) {
+                List<T> rows = new ArrayList<>();
+                while (row.next()) {
+                    rows.add(mapper.mapRow(row, rows.size()));
+                }
+                return rows;
+            } finally {
+                // The level lasts until a transaction ends, and the query may not have begun one.
+                statement.execute("rollback");
+            }
+        }));
+    }
+
+    /** Sends a statement that is not DML. */
+    static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute(sql);
+        }
+    }
+
+    /** Sends DML. Before {@link Statement#execute} of it, Connector/J would query the session's read-only mode. */
+    static void update(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.executeUpdate(sql);
+        }
+    }
+}

@@ -1,0 +1,60 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
+import dev.concordat.participant.internal.jdbc.dialect.Dialect;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/** The dialect for MySQL and MariaDB, each with MySQL Connector/J or MariaDB Connector/J. */
+public final class MySqlDialect implements Dialect {
+
+    private final Sessions sessions = new Sessions();
+    private final MySqlMetadata metadata = new MySqlMetadata(sessions);
+    private final MySqlRules rules = new MySqlRules();
+
+    @Override
+    public String products() {
+        return "MySQL 8.4 or later, MariaDB 10.11 or later";
+    }
+
+    @Override
+    public boolean isDriverOf(Connection connection) throws SQLException {
+        return PhysicalConnection.find(connection) != null;
+    }
+
+    @Override
+    public boolean isProduct(String name) {
+        return name.equals("MySQL") || name.equals("MariaDB");
+    }
+
+    @Override
+    public ConnectionMetadata metadata(Connection connection, boolean current) throws SQLException {
+        return metadata.of(connection, current);
+    }
+
+    @Override
+    public DriverView driver(Connection connection) throws SQLException {
+        PhysicalConnection physical = PhysicalConnection.find(connection);
+        return new MySqlDriverView(physical, sessions.of(physical), rules);
+    }
+
+    @Override
+    public BranchStore branches(DataSource phaseTwo) {
+        return new MySqlBranchStore(new MySqlDatabase(phaseTwo));
+    }
+
+    @Override
+    public FenceStore fence(DataSource phaseTwo) {
+        return new MySqlFence(new MySqlDatabase(phaseTwo));
+    }
+
+    @Override
+    public DatabaseChecks checks(DataSource phaseTwo) {
+        return new MySqlChecks(new MySqlDatabase(phaseTwo));
+    }
+}

@@ -1,0 +1,124 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/** A session of MySQL or MariaDB. With an unknown driver the state is unknown, and branches are refused. */
+final class MySqlDriverView implements DriverView {
+
+    private final @Nullable PhysicalConnection physical;
+    private final Sessions.Session session;
+    private final MySqlRules rules;
+    private final long id;
+    private final @Nullable Object key;
+
+    MySqlDriverView(@Nullable PhysicalConnection physical, Sessions.Session session, MySqlRules rules) {
+        this.physical = physical;
+        this.session = session;
+        this.rules = rules;
+        this.id = physical == null ? 0 : physical.id();
+        this.key = physical == null ? null : physical.session();
+    }
+
+    Sessions.Session session() {
+        return session;
+    }
+
+    /** Returns the server's id of the session. */
+    long id() {
+        return id;
+    }
+
+    /** The server refuses everything that would end an XA transaction, so the session of a branch counts as open. */
+    @Override
+    public State state() {
+        if (physical == null) {
+            return State.UNKNOWN;
+        }
+        return session.inBranch || physical.inTransaction() ? State.OPEN : State.IDLE;
+    }
+
+    @Override
+    public MySqlRules rules() {
+        return rules;
+    }
+
+    @Override
+    public boolean isSessionOf(Connection connection) {
+        try {
+            PhysicalConnection now = physical == null ? null : PhysicalConnection.find(connection);
+            return physical == null || (now != null && now.session().equals(key) && now.id() == id);
+        } catch (SQLException closed) {
+            return true;
+        }
+    }
+
+    @Override
+    public boolean isSessionOf(Statement statement) {
+        try {
+            Connection connection = statement.getConnection();
+            return connection == null || isSessionOf(connection);
+        } catch (SQLException closed) {
+            return true;
+        }
+    }
+
+    /** Returns the driver's connection if it is open and still has this session. */
+    @Nullable
+    Connection physical() throws SQLException {
+        return physical == null || physical.connection().isClosed() || !isSessionOf(physical.connection())
+                ? null
+                : physical.connection();
+    }
+
+    @Override
+    public void rollBack() throws SQLException {
+        Connection connection = physical();
+        if (connection != null && session.inBranch) {
+            connection.abort(Runnable::run);
+        } else if (connection != null && !connection.getAutoCommit()) {
+            connection.rollback();
+        }
+    }
+
+    /** Connector/J would query the server for {@link Connection#isReadOnly}. */
+    @Override
+    public boolean isReadOnly(Connection connection) throws SQLException {
+        return physical == null ? connection.isReadOnly() : physical.isReadOnly();
+    }
+
+    @Override
+    public boolean hasWritten(Connection connection) {
+        return false;
+    }
+
+    @Override
+    public ReadOnlySession readOnlySession(Connection connection) {
+        return new MySqlReadOnlySession(connection, this);
+    }
+
+    /** Connector/J checks the session's mode itself, and then does not send the statement. */
+    @Override
+    public boolean isReadOnlyViolation(SQLException e) {
+        return DriverView.super.isReadOnlyViolation(e)
+                || ("S1009".equals(e.getSQLState())
+                        && String.valueOf(e.getMessage()).contains("read-only"));
+    }
+
+    @Override
+    public boolean beginsExplicitly() {
+        return true;
+    }
+
+    @Override
+    public void resetBranchSettings(Connection connection) throws SQLException {
+        if (session.lockTimeout != 0) {
+            MySqlDatabase.execute(connection, LockTimeouts.reset(session.lockTimeout));
+            session.lockTimeout = 0;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.springframework.core.io.ClassPathResource;
+
+/** Creates the fence table and the database's id. Each statement is idempotent, so instances need no lock. */
+final class MySqlFenceSchema {
+
+    static final String FLYWAY_LOCATION = "classpath:db/participant-flyway-mysql";
+
+    /** Returns the id if both tables can be read. */
+    static final String PRESENT =
+            "select id, (select 1 from " + FenceTable.NAME + " where false) from " + MySqlDatabase.IDENTITY;
+
+    private static final String SCRIPT = "db/participant-mysql/V1__concordat_fence.sql";
+
+    private MySqlFenceSchema() {}
+
+    /** Returns whether anything was missing. */
+    static boolean ensure(Connection connection) throws SQLException {
+        if (isPresent(connection)) {
+            return false;
+        }
+        try {
+            for (String statement : sql().split(";", -1)) {
+                if (!statement.isBlank()) {
+                    MySqlDatabase.update(connection, statement);
+                }
+            }
+            if (!connection.getAutoCommit()) {
+                connection.commit();
+            }
+            return true;
+        } catch (SQLException e) {
+            if (MySqlErrors.isTableUnavailable(e) || MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY) {
+                throw missing(connection, e);
+            }
+            throw e;
+        }
+    }
+
+    private static boolean isPresent(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(PRESENT)) {
+            return row.next();
+        } catch (SQLException e) {
+            if (MySqlErrors.isTableUnavailable(e)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private static MissingFenceException missing(Connection connection, SQLException cause) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select current_user(), coalesce(database(), '')")) {
+            row.next();
+            String remedy = "use " + MySqlDatabase.quoted(row.getString(2)) + ";\n" + sql().strip() + "\n"
+                    + grants(row.getString(1));
+            return new MissingFenceException(row.getString(1), remedy, FLYWAY_LOCATION, cause);
+        }
+    }
+
+    /** Returns the grants that the user, as {@code current_user()} names it, needs on the two tables. */
+    static String grants(String user) {
+        return "grant select, insert, delete on " + FenceTable.NAME + " to " + account(user) + ";\n"
+                + "grant select on " + MySqlDatabase.IDENTITY + " to " + account(user) + ";\n";
+    }
+
+    /** Quotes the result of {@code current_user()}. */
+    static String account(String user) {
+        int at = user.lastIndexOf('@');
+        return at < 0
+                ? MySqlDatabase.quoted(user)
+                : MySqlDatabase.quoted(user.substring(0, at)) + "@" + MySqlDatabase.quoted(user.substring(at + 1));
+    }
+
+    /** Returns the script without its comments. */
+    private static String sql() {
+        try {
+            return new ClassPathResource(SCRIPT, MySqlFenceSchema.class.getClassLoader())
+                    .getContentAsString(StandardCharsets.UTF_8)
+                    .replaceAll("(?m)^--.*\\R", "");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

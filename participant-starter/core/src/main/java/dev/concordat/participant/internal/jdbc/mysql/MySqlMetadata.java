@@ -1,0 +1,118 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
+import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.jdbc.mysql.Sessions.Login;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.zip.CRC32;
+
+/**
+ * Identifies the database of a connection: by the random id in {@code concordat_identity}, which a failover keeps, and
+ * the schema's name. The server's location distinguishes copies. Until that table exists the identity is provisional.
+ * Thread-safe.
+ */
+final class MySqlMetadata {
+
+    /** The last part of a UUID is constant for a server process, and differs between containers with the same host name. */
+    private static final String LOGIN =
+            "select concat_ws('/', @@hostname, @@port, @@datadir, @@server_id, right(uuid(), 12)),"
+                    + " coalesce(database(), ''), current_user(), @@read_only";
+
+    private static final int MAX_DATABASES = 1_000;
+
+    private final Sessions sessions;
+    private final Map<Location, Known> databases = new ConcurrentHashMap<>();
+
+    private record Location(long server, String schema) {}
+
+    private record Known(DatabaseIdentity identity, String schema, String user) {}
+
+    MySqlMetadata(Sessions sessions) {
+        this.sessions = sessions;
+    }
+
+    /** {@code phaseTwo} is true for the connections that define the service's databases. */
+    ConnectionMetadata of(Connection connection, boolean phaseTwo) throws SQLException {
+        PhysicalConnection physical = PhysicalConnection.find(connection);
+        Sessions.Session session = sessions.of(physical);
+        Login login = session.login;
+        boolean fresh = login == null;
+        if (login == null || login.standby()) {
+            login = login(connection);
+        }
+        Location location = new Location(login.server(), login.schema());
+        Known known = databases.get(location);
+        if (known == null || !known.identity().hasStableTag() || (fresh && phaseTwo)) {
+            boolean opens = !connection.getAutoCommit() && physical != null && !physical.inTransaction();
+            known = identify(connection, login, opens);
+            if (!phaseTwo && !known.identity().hasStableTag() && !databases.containsKey(location)) {
+                known = neighbor(login).orElse(known);
+            }
+            remember(location, known, phaseTwo);
+        }
+        session.login = login;
+        // Any user may finish any prepared transaction, as a superuser may elsewhere.
+        return new ConnectionMetadata(
+                known.identity(), known.schema(), login.user(), login.user(), true, "0", login.standby(), 0, false);
+    }
+
+    private void remember(Location location, Known known, boolean phaseTwo) {
+        if (databases.size() >= MAX_DATABASES) {
+            databases.clear();
+        }
+        if (phaseTwo || known.identity().hasStableTag()) {
+            databases.put(location, known);
+        }
+    }
+
+    /** A transaction spans the whole server, so a connection that the application has moved to another schema keeps its fence. */
+    private Optional<Known> neighbor(Login login) {
+        return databases.values().stream()
+                .filter(other -> other.identity().started() == login.server()
+                        && other.identity().hasStableTag()
+                        && other.user().equals(login.user()))
+                .min(Comparator.comparing(Known::schema));
+    }
+
+    private static Login login(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(LOGIN)) {
+            row.next();
+            long server = Long.parseUnsignedLong(Xid.hash(row.getString(1)), 16);
+            return new Login(server, row.getString(2), row.getString(3), isOn(row.getString(4)));
+        }
+    }
+
+    /** Interprets {@code @@read_only}, which is a number or, in newer versions of MariaDB, one of several words. */
+    static boolean isOn(String readOnly) {
+        return !readOnly.equals("0") && !readOnly.equals("OFF");
+    }
+
+    /** {@code opens} is true if the query opens a transaction, which would prevent XA START. */
+    private static Known identify(Connection connection, Login login, boolean opens) throws SQLException {
+        String id = "started " + Long.toHexString(login.server());
+        try (Statement statement = connection.createStatement()) {
+            try (ResultSet row = statement.executeQuery("select id from " + MySqlDatabase.IDENTITY)) {
+                id = row.next() ? row.getString(1) : id;
+            } catch (SQLException e) {
+                if (!MySqlErrors.isTableUnavailable(e)) {
+                    throw e;
+                }
+            }
+            if (opens) {
+                statement.execute("rollback");
+            }
+        }
+        CRC32 schema = new CRC32();
+        schema.update(login.schema().getBytes(StandardCharsets.UTF_8));
+        return new Known(new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
+    }
+}

@@ -1,0 +1,123 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import java.sql.SQLException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Explains what MySQL and MariaDB reject in a branch, each with a remedy. */
+final class MySqlRefusals {
+
+    private static final String INNODB =
+            "Convert it with ALTER TABLE ... ENGINE=InnoDB, or write it outside the global transaction";
+
+    private MySqlRefusals() {}
+
+    static BranchRefusedException nonTransactional(BranchKey key, String table, String engine) {
+        return new BranchRefusedException(
+                key.transaction(),
+                "the table " + table + " uses the non-transactional engine " + engine
+                        + ", so a write to it could not be rolled back. " + INNODB,
+                null);
+    }
+
+    static BranchRefusedException unknownDriver(BranchKey key) {
+        return new BranchRefusedException(
+                key.transaction(),
+                "the connection does not unwrap to MySQL Connector/J or MariaDB Connector/J 3 or later. Use one of these drivers, and only"
+                        + " wrappers that support unwrap",
+                null);
+    }
+
+    /** Translates a failure of XA START. */
+    static Optional<BranchRefusedException> ofStart(BranchKey key, SQLException e) {
+        return refusal(
+                key,
+                "cannot begin",
+                e,
+                switch (MySqlErrors.of(e)) {
+                    case MySqlErrors.XA_DUPLICATE ->
+                        "another execution of this call has the same branch on this database server";
+                    case MySqlErrors.XA_OUTSIDE, MySqlErrors.IN_TRANSACTION ->
+                        "its connection has a local transaction or table locks from before, and XA START must come first. Begin the global"
+                                + " transaction before the local one, and with auto-commit off end earlier reads by commit or rollback";
+                    default -> null;
+                });
+    }
+
+    /** Translates a failure of one of the application's statements. */
+    static Optional<BranchRefusedException> ofStatement(BranchKey key, SQLException e) {
+        return refusal(
+                key,
+                "cannot run this statement",
+                e,
+                switch (MySqlErrors.of(e)) {
+                    case MySqlErrors.XA_WRONG_STATE ->
+                        "it would commit the local transaction, as DDL, TRUNCATE, LOCK TABLES and COMMIT in a stored procedure do."
+                                + " Run it outside the global transaction";
+                    case MySqlErrors.MIXED_ENGINES -> "it writes a non-transactional table. " + INNODB;
+                    case MySqlErrors.XA_TEMPORARY_TABLE ->
+                        String.valueOf(e.getMessage()).contains("emporary")
+                                ? "MySQL allows no temporary table in an XA transaction. Use an ordinary table or a WITH query"
+                                : null;
+                    default -> null;
+                });
+    }
+
+    /** Translates a failure of the statements that prepare a branch. */
+    static Optional<BranchRefusedException> ofPrepare(BranchKey key, SQLException e) {
+        if (MySqlErrors.of(e) == MySqlErrors.DUPLICATE_KEY) {
+            return Optional.of(Refusals.tooLate(key, e));
+        }
+        return refusal(
+                key,
+                "cannot be prepared",
+                e,
+                switch (MySqlErrors.of(e)) {
+                    case MySqlErrors.SIGNAL ->
+                        "it has written a non-transactional table (MyISAM, Aria, MEMORY), and that write stays although the branch is rolled back. "
+                                + INNODB;
+                    case MySqlErrors.NO_TABLE ->
+                        "the table " + FenceTable.NAME + " does not exist. Run the script in db/participant-mysql of"
+                                + " the starter's jar, or set concordat.participant.initialize-schema=always";
+                    case MySqlErrors.TABLE_DENIED ->
+                        "this user may not write to the fence table: GRANT SELECT, INSERT, DELETE ON " + FenceTable.NAME
+                                + " to it";
+                    case MySqlErrors.READ_ONLY ->
+                        "its session was made read-only by SQL. Declare that with @Transactional(readOnly = true) instead";
+                    case MySqlErrors.XA_WRONG_STATE,
+                            MySqlErrors.XA_DEADLOCK,
+                            MySqlErrors.XA_TIMED_OUT,
+                            MySqlErrors.XA_ROLLED_BACK ->
+                        "the server has rolled it back, after a deadlock or a lock timeout. Try again in a new global transaction";
+                    default -> null;
+                });
+    }
+
+    private static Optional<BranchRefusedException> refusal(
+            BranchKey key, String what, SQLException e, @Nullable String reason) {
+        return Optional.ofNullable(reason)
+                .map(why -> new BranchRefusedException(
+                        key.transaction(), "branch " + key.branch() + " " + what + ": " + why, e));
+    }
+
+    /** Has the error number and Connector/J's SQLSTATE, by which Spring and Hibernate recognize a lock timeout. */
+    static SQLException lockTimeout(BranchKey key, Optional<BranchKey> sibling, SQLException e) {
+        return new SQLException(
+                "Branch " + key.branch() + " of transaction " + key.transaction() + " has waited too long for a lock"
+                        + " (concordat.participant.lock-timeout, or the session's innodb_lock_wait_timeout): "
+                        + e.getMessage()
+                        + sibling.map(
+                                        other -> ". Branch " + other.branch()
+                                                + " of the same transaction is prepared in this database and"
+                                                + " holds its locks until the outcome. If both use the same rows, do both in one local transaction, or"
+                                                + " begin the global transaction with prepare = ON_REQUEST (concordat.prepare=on-request)")
+                                .orElse(""),
+                "40001",
+                e.getErrorCode(),
+                e);
+    }
+}

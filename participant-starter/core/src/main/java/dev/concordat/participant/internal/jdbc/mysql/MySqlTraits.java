@@ -1,0 +1,88 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.jdbc.dialect.SqlTraits;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The properties of an SQL text in MySQL or MariaDB.
+ *
+ * @param mayEndReadOnly whether it may switch off read-only mode
+ * @param precedesTransaction whether it only sets the characteristics of the next transaction
+ * @param targets the tables that its statements write directly, as far as the text shows them
+ */
+record MySqlTraits(
+        @Nullable String endsTransaction,
+        boolean goesBack,
+        boolean setsSession,
+        boolean seemsToRead,
+        boolean mayEndReadOnly,
+        boolean precedesTransaction,
+        List<Table> targets)
+        implements SqlTraits {
+
+    private static final String NAME = "(`[^`]++`|[\\p{L}\\p{N}_$]++)";
+    private static final String TABLE = NAME + "(?:\\s*+\\.\\s*+" + NAME + ")?+";
+    private static final String MODIFIERS = "\\s*+(?:(?:low_priority|high_priority|delayed|quick|ignore)\\s++)*+";
+
+    private static final Pattern COMMAND = pattern("(commit|begin(?=(?:\\s+work)?$)|start\\s+transaction"
+            + "|rollback(?!\\s+(?:work\\s+)?to\\b)|xa\\s+(?!recover)\\w+"
+            + "|set\\s+(?:session\\s+|local\\s+|@@(?:session\\.|local\\.)?)?autocommit)\\b");
+    private static final Pattern GOES_BACK = pattern("rollback\\s+(?:work\\s+)?to\\b");
+    private static final Pattern SETS_SESSION = pattern("(?:set\\b(?!\\s+(?:transaction|statement)\\b)|use\\b)");
+    private static final Pattern SETS_TRANSACTION = pattern("set\\s+transaction\\b");
+    private static final Pattern QUERY = pattern("[(\\s]*(?:select|with|values|table|show)\\b");
+    private static final Pattern WRITES = pattern("\\b(?:insert|update|delete|share|into|nextval)\\b");
+    private static final Pattern READ_WRITE = pattern("\\bread\\s+write\\b|\\bset\\b[^;]*(?:transaction|tx)_read_only");
+
+    /** An update of several tables is left out: it may only read some of them. */
+    private static final List<Pattern> TARGETS = List.of(
+            pattern("(?:insert|replace)\\b" + MODIFIERS + "(?:into\\b\\s*+)?+" + TABLE),
+            pattern("update\\b" + MODIFIERS + TABLE + "\\s*(?:as\\s+)?(?:[\\w`]+\\s+)?set\\b"),
+            pattern("delete\\b" + MODIFIERS + "from\\b\\s*+" + TABLE),
+            pattern("load\\s.*?\\binto\\s+table\\b\\s*+" + TABLE));
+
+    /** A table as a statement names it; {@code schema} is null if the name is not qualified. */
+    record Table(@Nullable String schema, String name) {}
+
+    private static Pattern pattern(String regex) {
+        return Pattern.compile(regex, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+    }
+
+    static MySqlTraits read(String sql) {
+        List<String> statements = SqlScanner.statements(sql);
+        return new MySqlTraits(
+                matches(statements, COMMAND)
+                        .map(found -> found.group(1).toUpperCase(Locale.ROOT))
+                        .findFirst()
+                        .orElse(null),
+                matches(statements, GOES_BACK).findAny().isPresent(),
+                matches(statements, SETS_SESSION).findAny().isPresent(),
+                statements.stream()
+                        .allMatch(one -> QUERY.matcher(one).lookingAt()
+                                && !WRITES.matcher(one).find()),
+                statements.stream().anyMatch(one -> READ_WRITE.matcher(one).find()),
+                statements.size() == 1
+                        && SETS_TRANSACTION.matcher(statements.get(0)).lookingAt(),
+                TARGETS.stream()
+                        .flatMap(target -> matches(statements, target))
+                        .map(MySqlTraits::table)
+                        .distinct()
+                        .toList());
+    }
+
+    private static Stream<Matcher> matches(List<String> statements, Pattern pattern) {
+        return statements.stream().map(pattern::matcher).filter(Matcher::lookingAt);
+    }
+
+    private static Table table(Matcher found) {
+        String first = found.group(1).replace("`", "");
+        return found.group(2) == null
+                ? new Table(null, first)
+                : new Table(first, found.group(2).replace("`", ""));
+    }
+}

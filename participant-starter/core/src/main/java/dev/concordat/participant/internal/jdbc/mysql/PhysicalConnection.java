@@ -1,0 +1,106 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import com.mysql.cj.jdbc.JdbcConnection;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+
+/** The connection of one of the two drivers. No method sends anything. */
+interface PhysicalConnection {
+
+    /** Returns the driver's connection; null if there is none, or a wrapper does not expose it. */
+    static @Nullable PhysicalConnection find(Connection connection) throws SQLException {
+        PhysicalConnection found = Present.MARIADB ? MariaDb.find(connection) : null;
+        return found == null && Present.CONNECTOR_J ? ConnectorJ.find(connection) : found;
+    }
+
+    Connection connection();
+
+    /** Returns the driver's object for the current server session. A connection to several hosts has several. */
+    Object session();
+
+    /** Returns the server's id of the session, which changes when the driver reconnects. */
+    long id();
+
+    /** Whether the last response reported an open transaction. Unreliable after an error and while rows are streamed. */
+    boolean inTransaction();
+
+    /** Returns what {@link Connection#setReadOnly} has set. */
+    boolean isReadOnly() throws SQLException;
+
+    /** Which drivers are on the class path. The classes below are loaded only for those. */
+    final class Present {
+        private static final ClassLoader LOADER = Present.class.getClassLoader();
+        private static final boolean MARIADB = ClassUtils.isPresent("org.mariadb.jdbc.client.Context", LOADER);
+        private static final boolean CONNECTOR_J = ClassUtils.isPresent("com.mysql.cj.jdbc.JdbcConnection", LOADER);
+
+        private Present() {}
+    }
+
+    /** MariaDB Connector/J 3 or later. */
+    record MariaDb(org.mariadb.jdbc.Connection driver) implements PhysicalConnection {
+        private static final int IN_TRANSACTION = 1;
+
+        static @Nullable PhysicalConnection find(Connection connection) throws SQLException {
+            return connection.isWrapperFor(org.mariadb.jdbc.Connection.class)
+                    ? new MariaDb(connection.unwrap(org.mariadb.jdbc.Connection.class))
+                    : null;
+        }
+
+        @Override
+        public Connection connection() {
+            return driver;
+        }
+
+        @Override
+        public Object session() {
+            return driver.getContext();
+        }
+
+        @Override
+        public long id() {
+            return driver.getThreadId();
+        }
+
+        @Override
+        public boolean inTransaction() {
+            return (driver.getContext().getServerStatus() & IN_TRANSACTION) != 0;
+        }
+
+        @Override
+        public boolean isReadOnly() throws SQLException {
+            return driver.isReadOnly();
+        }
+    }
+
+    /** MySQL Connector/J. It drops its session object when the connection is closed, so that is kept here. */
+    record ConnectorJ(JdbcConnection driver, com.mysql.cj.Session session, long id) implements PhysicalConnection {
+        static @Nullable PhysicalConnection find(Connection connection) throws SQLException {
+            if (!connection.isWrapperFor(JdbcConnection.class)) {
+                return null;
+            }
+            JdbcConnection driver = connection.unwrap(JdbcConnection.class);
+            com.mysql.cj.Session session = driver.getSession();
+            if (session == null || driver.isClosed()) {
+                throw new SQLException("The connection is closed", "08003");
+            }
+            return new ConnectorJ(driver, session, session.getThreadId());
+        }
+
+        @Override
+        public Connection connection() {
+            return driver;
+        }
+
+        @Override
+        public boolean inTransaction() {
+            return !session.isClosed() && session.getServerSession().inTransactionOnServer();
+        }
+
+        @Override
+        public boolean isReadOnly() throws SQLException {
+            return driver.isReadOnly(false);
+        }
+    }
+}

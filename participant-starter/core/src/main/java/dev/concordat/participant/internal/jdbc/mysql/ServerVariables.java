@@ -1,0 +1,98 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Judges a server by its variables, as the sessions of phase two have them. */
+record ServerVariables(Map<String, String> values) {
+
+    static final String QUERY =
+            "show variables where variable_name in ('version', 'version_comment', 'wsrep_on', 'aurora_version',"
+                    + " 'xa_detach_on_prepare', 'transaction_isolation', 'tx_isolation', 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog')";
+
+    private static final Pattern VERSION = Pattern.compile("(?:5\\.5\\.5-)?(\\d+)\\.(\\d+)");
+    private static final Pattern WITHOUT_XA = Pattern.compile(
+            "TiDB|Vitess|PlanetScale|SingleStore|MemSQL|Doris|StarRocks|Dolt", Pattern.CASE_INSENSITIVE);
+
+    private String get(String name) {
+        return values.getOrDefault(name, "");
+    }
+
+    /** Returns what prevents the server from participating. */
+    List<Diagnosis> findings() {
+        Matcher other = WITHOUT_XA.matcher(get("version") + " " + get("version_comment"));
+        if (other.find()) {
+            return List.of(new Diagnosis(
+                    "the server is " + other.group() + ", which has no usable XA transactions",
+                    "Use MySQL or MariaDB."));
+        }
+        List<Diagnosis> findings = new ArrayList<>();
+        tooOld().ifPresent(findings::add);
+        if (get("wsrep_on").equals("ON")) {
+            findings.add(new Diagnosis(
+                    "the server is a node of a Galera cluster (wsrep_on=ON), which does not support XA transactions",
+                    "Use a server with ordinary replication."));
+        }
+        if (get("xa_detach_on_prepare").equals("OFF")) {
+            findings.add(
+                    new Diagnosis(
+                            "xa_detach_on_prepare is OFF, so a prepared branch would stay bound to its pooled connection",
+                            "Run SET PERSIST xa_detach_on_prepare = ON, which is the default, and remove it from the session variables of the DataSource."));
+        }
+        if (get("transaction_isolation").equals("READ-UNCOMMITTED")
+                || get("tx_isolation").equals("READ-UNCOMMITTED")) {
+            findings.add(
+                    new Diagnosis(
+                            "the default isolation level is READ UNCOMMITTED, at which an unfinished branch looks committed",
+                            "Set transaction_isolation to READ-COMMITTED or higher; single transactions may still use READ UNCOMMITTED."));
+        }
+        return findings;
+    }
+
+    private Optional<Diagnosis> tooOld() {
+        boolean mariaDb = get("version").contains("MariaDB");
+        int major = mariaDb ? 10 : 8;
+        int minor = mariaDb ? 11 : 4;
+        Matcher version = VERSION.matcher(get("version"));
+        if (!version.lookingAt()) {
+            return Optional.empty();
+        }
+        int found = Integer.parseInt(version.group(1));
+        if (found > major || (found == major && Integer.parseInt(version.group(2)) >= minor)) {
+            return Optional.empty();
+        }
+        String product = mariaDb ? "MariaDB " : "MySQL ";
+        return Optional.of(new Diagnosis(
+                "the server is " + product + found + "." + version.group(2) + ", and global transactions need "
+                        + product + major + "." + minor + " or later",
+                "Upgrade the server."));
+    }
+
+    /** Returns the settings with which a crash can lose a prepared or committed branch. */
+    List<Diagnosis> risks() {
+        List<Diagnosis> risks = new ArrayList<>();
+        String flush = get("innodb_flush_log_at_trx_commit");
+        if (flush.equals("0") || flush.equals("2")) {
+            risks.add(new Diagnosis(
+                    "innodb_flush_log_at_trx_commit is " + flush
+                            + ", so a crash can lose a prepared or committed branch",
+                    "Set innodb_flush_log_at_trx_commit=1."));
+        }
+        if (get("log_bin").equals("ON") && !get("sync_binlog").equals("1")) {
+            risks.add(new Diagnosis(
+                    "sync_binlog is " + get("sync_binlog") + ", so after a crash the binary log can lack a branch",
+                    "Set sync_binlog=1."));
+        }
+        if (values.containsKey("aurora_version")) {
+            risks.add(new Diagnosis(
+                    "the server is Aurora, where prepared transactions can make recovery take very long",
+                    "Follow the vendor's advice on XA transactions."));
+        }
+        return risks;
+    }
+}

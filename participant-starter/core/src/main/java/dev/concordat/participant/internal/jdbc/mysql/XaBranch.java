@@ -1,0 +1,286 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
+import dev.concordat.participant.internal.jdbc.dialect.DriverView;
+import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
+import dev.concordat.participant.internal.jdbc.dialect.Refusals;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A branch in MySQL or MariaDB: an XA transaction. The server does not report whether a transaction has written, so
+ * each is prepared unless it is declared read-only, which the server then enforces.
+ */
+final class XaBranch implements OpenBranch {
+
+    private static final Logger LOG = LoggerFactory.getLogger(XaBranch.class);
+
+    private final BranchKey key;
+    private final BranchStart start;
+    private final MySqlDriverView driver;
+    private final MySqlDatabase database;
+    private final TableEngines engines;
+    private final XaRecover prepared;
+    private final MySqlConversation conversation;
+    private final Duration timeout;
+    private final XaStatements xa;
+    private final boolean readOnly;
+    private volatile Phase phase = Phase.NONE;
+    private boolean used;
+    private boolean seemsToRead = true;
+    private @Nullable SQLException rolledBackBy;
+
+    /** What the session has. */
+    private enum Phase {
+        NONE,
+        ACTIVE,
+        /** The transaction may be prepared, so this session must not roll it back. */
+        IN_DOUBT
+    }
+
+    XaBranch(BranchStart start, MySqlDatabase database, TableEngines engines, XaRecover prepared) {
+        this.key = start.key();
+        this.start = start;
+        this.driver = (MySqlDriverView) start.driver();
+        this.database = database;
+        this.engines = engines;
+        this.prepared = prepared;
+        this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
+        Xid xid = Xid.of(new Gid(start.owner(), key, start.timeLeft()), database.schema());
+        this.timeout = Duration.ofMillis(Math.max(1, xid.format()));
+        this.xa = new XaStatements(database.isMariaDb(), new Xid(xid.gtrid(), xid.bqual(), timeout.toMillis()));
+        this.readOnly = start.readOnly() || start.session().standby();
+    }
+
+    @Override
+    public void begin(Connection connection) throws SQLException {
+        if (driver.state() == DriverView.State.UNKNOWN) {
+            throw MySqlRefusals.unknownDriver(key);
+        }
+        List<String> settings = new ArrayList<>();
+        long seconds = LockTimeouts.seconds(start.lockTimeout());
+        if (seconds > 0 && driver.session().lockTimeout == 0) {
+            settings.add(LockTimeouts.set(seconds));
+            driver.session().lockTimeout = seconds;
+        }
+        if (readOnly) {
+            settings.add("set transaction read only");
+        }
+        try {
+            xa.start(connection, settings);
+        } catch (SQLException e) {
+            cleanUpAfterStart(connection, e);
+            throw MySqlRefusals.ofStart(key, e).orElseThrow(() -> e);
+        }
+        enter(Phase.ACTIVE);
+    }
+
+    private void cleanUpAfterStart(Connection connection, SQLException e) throws SQLException {
+        int error = MySqlErrors.of(e);
+        if (error == MySqlErrors.XA_DUPLICATE) {
+            // Otherwise SET TRANSACTION would apply to the next transaction on this connection.
+            MySqlDatabase.execute(connection, "rollback");
+        } else if (error != MySqlErrors.XA_OUTSIDE && error != MySqlErrors.IN_TRANSACTION) {
+            discard(connection);
+        }
+    }
+
+    private void enter(Phase next) {
+        phase = next;
+        driver.session().inBranch = next != Phase.NONE;
+    }
+
+    @Override
+    public void uses(@Nullable String sql) throws SQLException {
+        requireNotRolledBack();
+        if (sql == null) {
+            seemsToRead = false;
+            return;
+        }
+        MySqlTraits traits = driver.rules().traits(sql);
+        if (traits.endsTransaction() != null) {
+            throw Refusals.transactionCommand(key.transaction(), traits.endsTransaction());
+        }
+        seemsToRead &= traits.seemsToRead();
+        traits.targets().forEach(table -> engines.requireTransactional(key, table));
+    }
+
+    /** MariaDB accepts further writes after it has rolled a transaction back. */
+    private void requireNotRolledBack() throws SQLException {
+        Optional<SQLException> failure = failure();
+        if (failure.isPresent()) {
+            throw failure.get();
+        }
+    }
+
+    @Override
+    public void runs(Statement statement) {
+        used = true;
+    }
+
+    @Override
+    public void rests() {}
+
+    @Override
+    public void hasWritten() {
+        seemsToRead = false;
+    }
+
+    @Override
+    public void isPassedBy() {
+        used = true;
+    }
+
+    @Override
+    public Exception explains(SQLException e) {
+        if (MySqlErrors.hasRolledBack(e)) {
+            rolledBackBy = e;
+            return e;
+        }
+        if (MySqlErrors.of(e) == MySqlErrors.LOCK_TIMEOUT) {
+            return MySqlRefusals.lockTimeout(key, prepared.sibling(start.owner(), key), e);
+        }
+        if (start.session().standby()
+                && (driver.isReadOnlyViolation(e) || MySqlErrors.of(e) == MySqlErrors.SERVER_READ_ONLY)) {
+            return Refusals.onReplica(key);
+        }
+        return MySqlRefusals.ofStatement(key, e)
+                .<Exception>map(refused -> refused)
+                .orElse(e);
+    }
+
+    @Override
+    public boolean isGone() {
+        return false;
+    }
+
+    @Override
+    public Optional<SQLException> failure() {
+        return Optional.ofNullable(rolledBackBy)
+                .map(cause -> new SQLTransactionRollbackException(
+                        "The server has rolled back this local transaction: " + cause.getMessage(),
+                        "40001",
+                        cause.getErrorCode(),
+                        cause));
+    }
+
+    @Override
+    public Work leftOpen(Connection connection) {
+        if (readOnly || !used) {
+            return Work.READ;
+        }
+        return seemsToRead && rolledBackBy == null ? Work.UNKNOWN : Work.WRITTEN;
+    }
+
+    @Override
+    public void isOver() {}
+
+    /** The timeout is part of the name, which was fixed at the start. */
+    @Override
+    public Duration timeout(Duration timeLeft) {
+        return timeout;
+    }
+
+    @Override
+    public boolean needsPrepare(Connection connection, Duration timeLeft, Voting voting) throws SQLException {
+        requireNotRolledBack();
+        return used && !readOnly;
+    }
+
+    /** A rollback, so that nothing can take effect before the decision. It fails if the transaction was ended by other means. */
+    @Override
+    public void commitReadOnly(Connection connection) throws SQLException {
+        xa.rollBack(connection);
+        enter(Phase.NONE);
+    }
+
+    @Override
+    public void prepare(Connection connection, Gid gid, Voting voting) throws SQLException {
+        List<String> writes = new ArrayList<>();
+        conversation.unmark().ifPresent(writes::add);
+        writes.add(database.fence().insertWork(gid.owner(), key));
+        voting.prepare(gid, () -> {
+            enter(Phase.IN_DOUBT);
+            try {
+                xa.prepare(connection, writes, engines::anyIsNonTransactional);
+            } catch (SQLException e) {
+                if (MySqlErrors.provesUnprepared(e)) {
+                    enter(Phase.ACTIVE);
+                } else {
+                    discard(connection);
+                }
+                if (MySqlErrors.of(e) == MySqlErrors.XA_WRONG_STATE
+                        && String.valueOf(e.getMessage()).contains("NON-EXISTING")) {
+                    throw voting.endedUnseen();
+                }
+                throw e;
+            }
+        });
+        enter(Phase.NONE);
+        if (driver.state() != DriverView.State.IDLE) {
+            // The server has not detached the transaction, and no other session can finish it while this one lives.
+            discard(connection);
+        }
+    }
+
+    @Override
+    public void rollBack(Connection connection) throws SQLException {
+        if (phase == Phase.NONE || !driver.isSessionOf(connection)) {
+            connection.rollback();
+        } else if (phase == Phase.IN_DOUBT) {
+            discard(connection);
+        } else {
+            try {
+                xa.rollBack(connection);
+                enter(Phase.NONE);
+            } catch (SQLException e) {
+                LOG.debug(
+                        "Could not roll back a branch, so its connection is closed, transaction={}, branch={}",
+                        key.transaction(),
+                        key.branch(),
+                        e);
+                discard(connection);
+            }
+        }
+    }
+
+    /** Ends the session, never by a reset. The server rolls back its transaction unless that is prepared. */
+    static void discard(Connection connection) {
+        try {
+            connection.abort(Runnable::run);
+            // This fails, and so makes the pool evict the connection.
+            connection.rollback();
+        } catch (SQLException expected) {
+            LOG.trace("A discarded connection is closed", expected);
+        }
+    }
+
+    @Override
+    public Exception explainsVote(SQLException e) {
+        return MySqlRefusals.ofPrepare(key, e)
+                .<Exception>map(refused -> refused)
+                .orElse(e);
+    }
+
+    @Override
+    public boolean isOutcomeUnknown(SQLException e) {
+        return phase == Phase.IN_DOUBT;
+    }
+
+    @Override
+    public ConversationSql conversation() {
+        return conversation;
+    }
+}

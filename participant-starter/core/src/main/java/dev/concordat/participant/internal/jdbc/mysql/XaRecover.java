@@ -1,0 +1,115 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessException;
+
+/**
+ * Reads the server's prepared transactions. {@code XA RECOVER} lists those of all schemas and users, with nothing but
+ * their names. The age and the cluster of a branch come from its uncommitted fence row. Thread-safe.
+ */
+final class XaRecover {
+
+    private static final Logger LOG = LoggerFactory.getLogger(XaRecover.class);
+
+    private final MySqlDatabase database;
+
+    /** A prepared branch of this participant in this schema. */
+    record Branch(Gid gid, Duration age) {}
+
+    /**
+     * All prepared transactions of the server.
+     *
+     * @param ours oldest first
+     */
+    record Listing(List<Branch> ours, List<Xid> others) {}
+
+    private record Row(String gtrid, String cluster, Duration age) {}
+
+    XaRecover(MySqlDatabase database) {
+        this.database = database;
+    }
+
+    List<Xid> all() {
+        return database.jdbc().query("xa recover", (row, number) -> {
+            String data = new String(row.getBytes("data"), StandardCharsets.ISO_8859_1);
+            int split = row.getInt("gtrid_length");
+            return new Xid(data.substring(0, split), data.substring(split), row.getLong("formatID"));
+        });
+    }
+
+    Optional<Gid> find(Gid.Owner owner, BranchKey key) {
+        return ofTransaction(owner, key)
+                .filter(gid -> gid.key().branch().equals(key.branch()))
+                .findFirst();
+    }
+
+    /** Returns another prepared branch of the same transaction, if one can be found. */
+    Optional<BranchKey> sibling(Gid.Owner owner, BranchKey key) {
+        try {
+            return ofTransaction(owner, key).map(Gid::key).findFirst();
+        } catch (DataAccessException e) {
+            // The result only improves an error message.
+            LOG.debug("Could not list the prepared branches of a transaction, transaction={}", key.transaction(), e);
+            return Optional.empty();
+        }
+    }
+
+    private Stream<Gid> ofTransaction(Gid.Owner owner, BranchKey key) {
+        String prefix = key.transaction() + ":";
+        return all().stream()
+                .filter(xid -> xid.gtrid().startsWith(prefix))
+                .flatMap(xid -> xid.gid(owner, owner.clusterOf(key), database.schema()).stream());
+    }
+
+    Listing list(Gid.Owner owner) {
+        String prefix = Xid.prefix(owner, database.schema());
+        List<Xid> all = all();
+        Map<String, Row> rows = rows(
+                owner,
+                all.stream().filter(xid -> xid.bqual().startsWith(prefix)).toList());
+        List<Branch> ours = new ArrayList<>();
+        List<Xid> others = new ArrayList<>();
+        for (Xid xid : all) {
+            Row row = rows.getOrDefault(xid.gtrid(), new Row(xid.gtrid(), owner.cluster(), Duration.ZERO));
+            Optional<Gid> gid = xid.bqual().startsWith(prefix)
+                    ? xid.gid(owner, row.cluster(), database.schema())
+                    : Optional.empty();
+            gid.ifPresentOrElse(found -> ours.add(new Branch(found, row.age())), () -> others.add(xid));
+        }
+        ours.sort(Comparator.comparing(Branch::age).reversed());
+        return new Listing(ours, others);
+    }
+
+    private Map<String, Row> rows(Gid.Owner owner, List<Xid> xids) {
+        String transactions = xids.stream()
+                .map(xid -> xid.gtrid().split(":", -1)[0])
+                .filter(id -> id.matches("[0-9A-Za-z]+"))
+                .distinct()
+                .collect(Collectors.joining("', '"));
+        if (transactions.isEmpty()) {
+            return Map.of();
+        }
+        String sql = "select concat(transaction_id, ':', branch), coordinator,"
+                + " greatest(0, timestampdiff(microsecond, created_at, utc_timestamp(6))) div 1000 from "
+                + database.fence().name()
+                + " where participant = '" + owner.participant() + "' and transaction_id in ('" + transactions + "')";
+        return database
+                .queryUncommitted(
+                        sql,
+                        (row, number) -> new Row(row.getString(1), row.getString(2), Duration.ofMillis(row.getLong(3))))
+                .stream()
+                .collect(Collectors.toMap(Row::gtrid, row -> row, (one, same) -> one));
+    }
+}

@@ -1,0 +1,97 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLWarning;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Sends the XA statements of one branch. A failed statement does not fail the transaction, so each must have succeeded
+ * before the next is sent. A JDBC batch does not ensure that; a compound statement, which only MariaDB runs outside
+ * stored programs, does.
+ */
+final class XaStatements {
+
+    /** A rollback to a savepoint warns if the transaction has written a non-transactional table at any time. */
+    private static final String SAVEPOINT = "savepoint concordat_engines";
+
+    private static final String BACK = "rollback to " + SAVEPOINT;
+
+    private final boolean mariaDb;
+    private final String xid;
+
+    XaStatements(boolean mariaDb, Xid xid) {
+        this.mariaDb = mariaDb;
+        this.xid = xid.sql();
+    }
+
+    /** Starts the transaction after the given SET statements. */
+    void start(Connection connection, List<String> settings) throws SQLException {
+        List<String> statements = new ArrayList<>(settings);
+        statements.add("xa start " + xid);
+        for (String sql : mariaDb && !settings.isEmpty() ? List.of(compound(statements)) : statements) {
+            MySqlDatabase.execute(connection, sql);
+        }
+    }
+
+    /**
+     * Runs the writes to the fence table, prepares the transaction and detaches it from the session. MariaDB detaches
+     * only in the mode for replaying a binary log. Without it the connection would have to be closed, and a commit that
+     * races with the disconnect can report success and commit nothing.
+     *
+     * @param suspect whether MySQL should be asked for writes to non-transactional tables, at two more round trips
+     */
+    void prepare(Connection connection, List<String> writes, BooleanSupplier suspect) throws SQLException {
+        if (mariaDb) {
+            List<String> statements = new ArrayList<>(List.of(
+                    "declare exit handler for " + MySqlErrors.INCOMPLETE_ROLLBACK + " signal sqlstate '45000'",
+                    SAVEPOINT,
+                    BACK));
+            statements.addAll(writes);
+            statements.add("xa end " + xid);
+            statements.add("set statement pseudo_slave_mode = 1 for xa prepare " + xid);
+            MySqlDatabase.execute(connection, compound(statements));
+            return;
+        }
+        if (suspect.getAsBoolean()) {
+            requireTransactional(connection);
+        }
+        for (String write : writes) {
+            MySqlDatabase.update(connection, write);
+        }
+        MySqlDatabase.execute(connection, "xa end " + xid);
+        MySqlDatabase.execute(connection, "xa prepare " + xid);
+    }
+
+    private static void requireTransactional(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(SAVEPOINT);
+            statement.execute(BACK);
+            for (SQLWarning warning = statement.getWarnings(); warning != null; warning = warning.getNextWarning()) {
+                if (warning.getErrorCode() == MySqlErrors.INCOMPLETE_ROLLBACK) {
+                    throw new SQLException(warning.getMessage(), "45000", MySqlErrors.SIGNAL);
+                }
+            }
+        }
+    }
+
+    /** Rolls back the transaction that this session has started and not prepared. */
+    void rollBack(Connection connection) throws SQLException {
+        try {
+            MySqlDatabase.execute(connection, "xa end " + xid);
+        } catch (SQLException e) {
+            // After a deadlock or an earlier XA END, only XA ROLLBACK is accepted.
+            if (MySqlErrors.of(e) != MySqlErrors.XA_WRONG_STATE && !MySqlErrors.hasRolledBack(e)) {
+                throw e;
+            }
+        }
+        MySqlDatabase.execute(connection, "xa rollback " + xid);
+    }
+
+    private static String compound(List<String> statements) {
+        return "begin not atomic " + String.join("; ", statements) + "; end";
+    }
+}
