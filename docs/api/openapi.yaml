@@ -1133,6 +1133,8 @@ components:
         lostUntil:
           type: string
           format: date-time
+        cluster:
+          type: string
     LogView:
       type: object
       properties:

@@ -13,7 +13,8 @@ final class Common {
     @Option(
             names = "--coordinator",
             paramLabel = "URL[,URL…]",
-            description = "nodes of the cluster, tried in order (" + DEFAULT_COORDINATOR + ")")
+            description = "nodes of the cluster, tried in order (" + DEFAULT_COORDINATOR
+                    + "); status, list and show also take several clusters, each optionally as ID=URL[,URL…]")
     List<String> coordinators = new ArrayList<>();
 
     @Option(

@@ -10,17 +10,22 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import tools.jackson.databind.JsonNode;
 
 /** Lists one page of transactions. */
 @Command(name = "list", description = "list transactions, newest first; all given criteria must match")
 final class ListCommand implements ShellCommand {
+
+    private static final int USUAL_LIMIT = 50;
 
     @Option(
             names = "--status",
@@ -45,10 +50,7 @@ final class ListCommand implements ShellCommand {
 
     @Override
     public Verdict run(Session session) {
-        Answer page = session.coordinators().get("v1/transactions" + query(), "items");
-        if (page.isProblem()) {
-            throw page.failure();
-        }
+        Answer page = page(session);
         List<TransactionView> views = page.body()
                 .path("items")
                 .valueStream()
@@ -57,6 +59,73 @@ final class ListCommand implements ShellCommand {
         String next = page.body().path("next").asString("");
         session.print(page.body(), () -> text(views, session.now()) + hints(views, next, session));
         return Verdict.CLEAN;
+    }
+
+    private record Item(String cluster, JsonNode json, TransactionView view) {}
+
+    /**
+     * The JSON output for several clusters.
+     *
+     * @param unreadable why the list lacks the transactions of these clusters
+     */
+    record Merged(
+            List<JsonNode> items,
+            @Nullable String next,
+            @Nullable Map<String, String> unreadable) {}
+
+    /** Merges the clusters' pages. Ids sort by time, so one {@code --after} continues all of them. */
+    @Override
+    public Verdict run(Sessions sessions) {
+        Sessions.Results<Answer> pages = sessions.each(this::page);
+        List<Item> all = new ArrayList<>();
+        pages.values().forEach((cluster, page) -> page.body()
+                .path("items")
+                .forEach(item -> all.add(new Item(cluster, item, TransactionReader.view(item)))));
+        all.sort(Comparator.comparing((Item item) -> item.view().transaction()).reversed());
+        // Beyond the end of a cluster's page, its older transactions would be missing from the merged list.
+        String end = pages.values().values().stream()
+                .map(page -> page.body().path("next").asString(""))
+                .max(Comparator.naturalOrder())
+                .orElse("");
+        List<Item> items = all.stream()
+                .filter(item -> item.view().transaction().compareTo(end) >= 0)
+                .limit(limit == null ? USUAL_LIMIT : Integer.parseInt(limit.strip()))
+                .toList();
+        String next = items.size() < all.size() && !items.isEmpty()
+                ? items.getLast().view().transaction()
+                : end;
+        List<TransactionView> views = items.stream().map(Item::view).toList();
+        Session overall = sessions.overall();
+        overall.print(
+                new Merged(
+                        items.stream()
+                                .<JsonNode>map(item -> Session.labelled(item.cluster(), item.json()))
+                                .toList(),
+                        next.isEmpty() ? null : next,
+                        pages.failures().isEmpty() ? null : pages.failures()),
+                () -> table(items, overall.now()) + pages.failureText() + hints(views, next, overall));
+        return pages.failures().isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
+    }
+
+    private static String table(List<Item> items, Instant now) {
+        Table table = new Table("transaction", "cluster", "status", ">age", ">branches", "waits for", "name");
+        items.forEach(item -> table.row(
+                item.view().transaction(),
+                item.cluster(),
+                item.view().status(),
+                Ages.since(item.view().createdAt(), now),
+                item.view().branches().size(),
+                waitsFor(item.view()),
+                Objects.requireNonNullElse(item.view().name(), "")));
+        return items.isEmpty() ? text(List.of(), now) : table.toString();
+    }
+
+    private Answer page(Session session) {
+        Answer page = session.coordinators().get("v1/transactions" + query(), "items");
+        if (page.isProblem()) {
+            throw page.failure();
+        }
+        return page;
     }
 
     private String query() {

@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * The context in which a command runs.
@@ -36,6 +37,12 @@ record Session(
 
     Instant now() {
         return clock.instant();
+    }
+
+    /** Returns the document as a JSON object whose first field names its cluster. */
+    static ObjectNode labelled(String cluster, Object document) {
+        ObjectNode fields = JSON.valueToTree(document);
+        return JSON.createObjectNode().put("cluster", cluster).setAll(fields);
     }
 
     /** Prints a result in the requested format. */

@@ -1,21 +1,26 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.Audit;
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.Coordinators;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.coordinator.cli.client.Target;
+import dev.concordat.coordinator.cli.client.Targets;
 import dev.concordat.protocol.internal.TypedText;
 import java.io.PrintStream;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Help.Ansi;
@@ -63,6 +68,10 @@ public final class Shell {
                     + " SQL to run")
     private static final class LostEntry {}
 
+    /** A placeholder like {@link AuditEntry}. */
+    @Command(name = Audit.DRAINED, description = "check whether a draining cluster can be removed from the services")
+    private static final class DrainedEntry {}
+
     /**
      * Runs a command.
      *
@@ -86,6 +95,9 @@ public final class Shell {
         if (words.getFirst().equals(Audit.LOST)) {
             return Audit.lost(words.subList(1, words.size()), environment, out, err);
         }
+        if (words.getFirst().equals(Audit.DRAINED)) {
+            return Audit.drained(words.subList(1, words.size()), environment, out, err);
+        }
         Common common = new Common();
         CommandLine line = line(common);
         if (WANTS_HELP.contains(words.getFirst())) {
@@ -101,8 +113,7 @@ public final class Shell {
                 command.usage(out, Ansi.OFF);
                 return 0;
             }
-            return ((ShellCommand) command.getCommand())
-                    .run(session(common, Secrets.of(environment, common.tokenFile), out, err))
+            return run((ShellCommand) command.getCommand(), common, Secrets.of(environment, common.tokenFile), out, err)
                     .exitCode();
         } catch (ParameterException malformed) {
             err.println(Refusals.of(malformed));
@@ -138,23 +149,33 @@ public final class Shell {
         }
         line.addSubcommand(new AuditEntry());
         line.addSubcommand(new LostEntry());
+        line.addSubcommand(new DrainedEntry());
         return line.registerConverter(Path.class, text -> Path.of(TypedText.path(text)))
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(WIDTH);
     }
 
-    private static Session session(Common common, Secrets secrets, PrintStream out, PrintStream err) {
-        List<URI> named = CoordinatorUrls.parse(common.coordinators);
-        List<URI> urls = named.isEmpty() ? CoordinatorUrls.parse(List.of(Common.DEFAULT_COORDINATOR)) : named;
+    private static Verdict run(ShellCommand command, Common common, Secrets secrets, PrintStream out, PrintStream err) {
+        List<Target> given = Targets.parse(common.coordinators);
+        List<URI> named = Targets.urls(given);
         if (secrets.token() != null) {
-            CoordinatorUrls.inTheOpen(urls).forEach(url -> err.println("the token goes to " + url + " unencrypted"));
+            CoordinatorUrls.inTheOpen(named).forEach(url -> err.println("the token goes to " + url + " unencrypted"));
         }
-        return new Session(
-                new Coordinators(urls, secrets.token()),
-                Invocation.here(named),
+        Function<List<URI>, Session> session = urls -> new Session(
+                new Coordinators(
+                        urls.isEmpty() ? CoordinatorUrls.parse(List.of(Common.DEFAULT_COORDINATOR)) : urls,
+                        secrets.token()),
+                Invocation.here(urls),
                 common.json,
                 InstantSource.system(),
                 out,
                 err);
+        List<Target> targets = Targets.group(given, secrets.token());
+        if (targets.size() < 2) {
+            return command.run(session.apply(named));
+        }
+        Map<String, Session> sessions = new LinkedHashMap<>();
+        targets.forEach(target -> sessions.put(target.label(), session.apply(target.urls())));
+        return command.run(new Sessions(sessions, session.apply(named)));
     }
 }

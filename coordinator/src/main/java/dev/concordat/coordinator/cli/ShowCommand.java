@@ -1,9 +1,18 @@
 package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.TransactionReader;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+import tools.jackson.databind.JsonNode;
 
 /** Shows one transaction and the suggested next steps. */
 @Command(name = "show", description = "show one transaction: its branches, what it waits for, and what to do next")
@@ -17,5 +26,42 @@ final class ShowCommand implements ShellCommand {
         TransactionView view = Transactions.find(session, Transactions.id(id));
         session.print(view, () -> TransactionText.of(view, session.now(), session.invocation()));
         return Verdict.CLEAN;
+    }
+
+    /** Several clusters have a record only of an abort because of a branch under the wrong cluster. The JSON output is the first. */
+    @Override
+    public Verdict run(Sessions sessions) {
+        TransactionId transaction = Transactions.id(id);
+        Sessions.Results<Answer> answers =
+                sessions.each(session -> session.transactions().transaction(transaction));
+        List<JsonNode> documents = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        answers.values().forEach((cluster, answer) -> {
+            if (!answer.isProblem()) {
+                TransactionView view = TransactionReader.view(answer.body());
+                Session owner = sessions.of(cluster);
+                documents.add(Session.labelled(cluster, view));
+                text.append("cluster " + cluster + "\n" + TransactionText.of(view, owner.now(), owner.invocation()));
+            }
+        });
+        if (documents.isEmpty()) {
+            throw notFound(sessions, transaction, answers);
+        }
+        sessions.overall().print(documents.getFirst(), text::toString);
+        return Verdict.CLEAN;
+    }
+
+    private static ClientFailure notFound(
+            Sessions sessions, TransactionId transaction, Sessions.Results<Answer> answers) {
+        if (!answers.failures().isEmpty()) {
+            return new ClientFailure(
+                    answers.failureText() + "The other clusters have no record of " + transaction,
+                    "Its outcome is not known until that cluster responds");
+        }
+        // A cluster that has forgotten that period may have been the owner, so "never decided" would be a guess.
+        Map.Entry<String, Answer> vaguest = answers.values().entrySet().stream()
+                .min(Comparator.comparing(entry -> entry.getValue().slug().equals("transaction-unknown")))
+                .orElseThrow();
+        return Transactions.missing(sessions.of(vaguest.getKey()), transaction, vaguest.getValue());
     }
 }

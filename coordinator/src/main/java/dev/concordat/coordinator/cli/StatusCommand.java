@@ -5,11 +5,14 @@ import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.TransactionReader;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import tools.jackson.databind.JsonNode;
 
 /** Shows a summary of the cluster and its in-doubt transactions. */
 @Command(name = "status", description = "show a summary: the leader, available nodes, what is in doubt, what to do")
@@ -24,8 +27,41 @@ final class StatusCommand implements ShellCommand {
             Undecided undecided,
             List<Finding.Document> findings) {}
 
+    private record Reading(Verdict verdict, Document document, String text) {}
+
+    /** The JSON output for several clusters. */
+    record Overview(String verdict, List<JsonNode> clusters) {}
+
     @Override
     public Verdict run(Session session) {
+        Reading reading = read(session);
+        session.print(reading.document(), reading::text);
+        return reading.verdict();
+    }
+
+    @Override
+    public Verdict run(Sessions sessions) {
+        Sessions.Results<Reading> results = sessions.each(StatusCommand::read);
+        Verdict verdict = results.failures().isEmpty()
+                ? Collections.max(
+                        results.values().values().stream().map(Reading::verdict).toList())
+                : Verdict.VIOLATIONS;
+        List<JsonNode> documents = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        results.values().forEach((cluster, reading) -> {
+            documents.add(Session.labelled(cluster, reading.document()));
+            text.append("cluster " + cluster + ": " + reading.text() + "\n");
+        });
+        results.failures()
+                .forEach((cluster, problem) -> documents.add(Session.labelled(cluster, Map.of("error", problem))));
+        sessions.overall()
+                .print(
+                        new Overview(verdict.name().toLowerCase(Locale.ROOT), documents),
+                        () -> text + results.failureText());
+        return verdict;
+    }
+
+    private static Reading read(Session session) {
         ClusterReading cluster = Survey.of(session.coordinators(), false);
         // Decisions cannot be read without a leader.
         TransactionReader.Listing owed = cluster.leader() == null
@@ -39,7 +75,8 @@ final class StatusCommand implements ShellCommand {
         findings.addAll(undecided.findings(now));
         findings.sort(Finding.WORST_FIRST);
         Verdict verdict = Report.verdict(findings);
-        session.print(
+        return new Reading(
+                verdict,
                 new Document(
                         verdict.name().toLowerCase(Locale.ROOT),
                         cluster.leader(),
@@ -47,8 +84,7 @@ final class StatusCommand implements ShellCommand {
                         waiting,
                         undecided,
                         findings.stream().map(Finding::document).toList()),
-                () -> text(cluster, waiting, undecided, findings, now, session.invocation()));
-        return verdict;
+                text(cluster, waiting, undecided, findings, now, session.invocation()));
     }
 
     static String text(

@@ -45,7 +45,12 @@ final class Transactions {
         if (!answer.isProblem()) {
             return TransactionReader.view(answer.body());
         }
-        throw switch (answer.slug()) {
+        throw missing(session, id, answer);
+    }
+
+    /** Explains why a response has no transaction. */
+    static ClientFailure missing(Session session, TransactionId id, Answer answer) {
+        return switch (answer.slug()) {
             case "transaction-unknown" ->
                 new ClientFailure(
                         "No coordinator knows the transaction " + id,

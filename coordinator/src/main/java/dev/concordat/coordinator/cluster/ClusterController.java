@@ -28,12 +28,15 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Operators")
 final class ClusterController {
 
+    private final ClusterName clusterName;
     private final ReplicatedLog log;
     private final NodeUrls urls;
     private final Members members;
     private final OperatorRecord record;
 
-    ClusterController(ReplicatedLog log, NodeUrls urls, Members members, OperatorRecord record) {
+    ClusterController(
+            ClusterName clusterName, ReplicatedLog log, NodeUrls urls, Members members, OperatorRecord record) {
+        this.clusterName = clusterName;
         this.record = record;
         this.log = log;
         this.urls = urls;
@@ -45,7 +48,8 @@ final class ClusterController {
     @Operation(operationId = "cluster", summary = "Show the cluster as this node sees it")
     @ApiResponse(responseCode = "200", description = "nodes, roles and positions in the log")
     ClusterView cluster() {
-        return ClusterView.of(log.status(), urls, log.applied().table().lostUntil());
+        return ClusterView.of(
+                clusterName.cluster(), log.status(), urls, log.applied().table().lostUntil());
     }
 
     /**

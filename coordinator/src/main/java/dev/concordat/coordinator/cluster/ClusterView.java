@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param leader absent while none is known
  * @param lostUntil absent if the cluster was never restored from a backup; otherwise decisions of transactions created up
  *     to then may be lost
+ * @param cluster the cluster id
  */
 record ClusterView(
         String node,
@@ -20,7 +21,8 @@ record ClusterView(
         long term,
         List<MemberView> members,
         LogView log,
-        @Nullable Instant lostUntil) {
+        @Nullable Instant lostUntil,
+        String cluster) {
 
     /**
      * A cluster member.
@@ -40,7 +42,7 @@ record ClusterView(
     /** Positions in this node's log, -1 where there is none. */
     record LogView(long lastIndex, long commitIndex, long appliedIndex, long snapshotIndex) {}
 
-    static ClusterView of(LogStatus status, NodeUrls urls, LogTime lostUntil) {
+    static ClusterView of(String cluster, LogStatus status, NodeUrls urls, LogTime lostUntil) {
         LogStatus.Indices indices = status.indices();
         return new ClusterView(
                 status.node(),
@@ -55,7 +57,8 @@ record ClusterView(
                                 member.lastContactAt()))
                         .toList(),
                 new LogView(indices.last(), indices.commit(), indices.applied(), indices.snapshot()),
-                lostUntil.equals(LogTime.ZERO) ? null : lostUntil.instant());
+                lostUntil.equals(LogTime.ZERO) ? null : lostUntil.instant(),
+                cluster);
     }
 
     private static String role(LogStatus.Member member, @Nullable String leader) {

@@ -8,9 +8,12 @@ import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.Coordinators;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.coordinator.cli.client.Target;
+import dev.concordat.coordinator.cli.client.Targets;
 import dev.concordat.protocol.TransactionId;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -20,7 +23,7 @@ import java.util.Set;
 import java.util.SortedSet;
 
 /**
- * Runs the {@code audit} and {@code lost} commands. The audit checks suspicious transactions a second time after a
+ * Runs the {@code audit}, {@code lost} and {@code drained} commands. The audit checks suspicious transactions a second time after a
  * delay, and reports only findings from both passes, so that in-flight transactions cause no false alarms.
  */
 public final class Audit {
@@ -30,6 +33,9 @@ public final class Audit {
 
     /** The name of the command that lists the decisions lost in a restore. */
     public static final String LOST = "lost";
+
+    /** The name of the command that checks whether a cluster has finished draining. */
+    public static final String DRAINED = "drained";
 
     private static final int COULD_NOT_ASK = 1;
 
@@ -53,7 +59,21 @@ public final class Audit {
         }
         return guarded(
                 "Concordat could not audit. ", arguments, Options.OF_AUDIT, environment, err, (options, secrets) -> {
-                    Result result = audit(options, secrets, err);
+                    List<Target> targets = Targets.group(options.targets(), secrets.token());
+                    if (targets.size() > 1) {
+                        ClusterAudits audits =
+                                ClusterAudits.run(targets, target -> audit(options.at(target), secrets, err));
+                        out.print(options.json() ? audits.json() + "\n" : audits.text());
+                        out.flush();
+                        return audits.exitCode();
+                    }
+                    Result result = audit(
+                            options.at(
+                                    options.targets().size() == 1
+                                            ? options.targets().getFirst()
+                                            : targets.getFirst()),
+                            secrets,
+                            err);
                     out.print(options.json() ? JsonReport.of(result) + "\n" : TextReport.of(result));
                     out.flush();
                     return result.verdict().exitCode();
@@ -72,13 +92,47 @@ public final class Audit {
             return 0;
         }
         return guarded("lost: ", arguments, Options.OF_LOST, environment, err, (options, secrets) -> {
-            EvidenceCollector looks = looks(options, secrets, err);
+            EvidenceCollector looks =
+                    looks(options.at(only(Targets.group(options.targets(), secrets.token()))), secrets, err);
             Evidence evidence = looks.lost();
             LostReport report = new LostReport(evidence, looks.lostUntil(), urls(options));
             out.print(options.json() ? report.json() + "\n" : report.text());
             out.flush();
             return report.verdict().exitCode();
         });
+    }
+
+    /**
+     * Checks whether a cluster has finished draining.
+     *
+     * @param arguments the arguments after the command's name
+     * @return exit code: 0 it has, 4 not yet, 1 the query failed
+     */
+    public static int drained(
+            List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
+        if (Options.wantsHelp(arguments)) {
+            out.print(DrainReport.USAGE);
+            return 0;
+        }
+        return guarded("drained: ", arguments, Options.OF_DRAINED, environment, err, (given, secrets) -> {
+            Options options = given.at(only(Targets.identify(given.targets(), secrets.token())));
+            DrainReport report = DrainReport.read(
+                    options,
+                    readers(options, secrets),
+                    new Coordinators(options.coordinators(), secrets.token()),
+                    Instant.now());
+            out.print(options.json() ? report.json() + "\n" : report.text());
+            out.flush();
+            return report.verdict().exitCode();
+        });
+    }
+
+    private static Target only(List<Target> targets) {
+        if (targets.size() > 1) {
+            throw new ClientFailure(
+                    "This command works on one cluster, and --coordinator names several", "Name the nodes of one");
+        }
+        return targets.getFirst();
     }
 
     private static int guarded(
@@ -114,14 +168,18 @@ public final class Audit {
         return urls;
     }
 
-    private static EvidenceCollector looks(Options options, Secrets secrets, PrintStream err) {
+    private static List<DatabaseReader> readers(Options options, Secrets secrets) {
         List<DatabaseReader> databases = new ArrayList<>();
         options.databases()
                 .forEach((name, url) -> databases.add(
                         new DatabaseReader(name, url, options.cluster(), options.user(), secrets, ReadBounds.USUAL)));
+        return databases;
+    }
+
+    private static EvidenceCollector looks(Options options, Secrets secrets, PrintStream err) {
         return new EvidenceCollector(
                 options.cluster(),
-                databases,
+                readers(options, secrets),
                 new Coordinators(options.coordinators(), secrets.token()),
                 options.fenceRetention(),
                 InstantSource.system(),

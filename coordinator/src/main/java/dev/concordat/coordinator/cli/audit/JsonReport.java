@@ -20,6 +20,10 @@ final class JsonReport {
     private JsonReport() {}
 
     static String of(Result result) {
+        return JSON.writeValueAsString(tree(result));
+    }
+
+    static ObjectNode tree(Result result) {
         ObjectNode root = JSON.createObjectNode();
         root.put("cluster", result.evidence().cluster());
         root.put("at", result.evidence().at().toString());
@@ -38,7 +42,7 @@ final class JsonReport {
         result.statuses().forEach(transactions::put);
         var findings = root.putArray("findings");
         result.findings().forEach(finding -> describe(findings.addObject(), finding));
-        return JSON.writeValueAsString(root);
+        return root;
     }
 
     private static void describe(ObjectNode node, DatabaseReading reading, String url) {

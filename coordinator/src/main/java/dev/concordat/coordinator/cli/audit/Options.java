@@ -2,8 +2,9 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.CoordinatorUrls;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.coordinator.cli.client.Target;
+import dev.concordat.coordinator.cli.client.Targets;
 import dev.concordat.protocol.internal.DurationText;
 import java.net.URI;
 import java.time.Duration;
@@ -11,11 +12,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The parsed options of the {@code audit} and {@code lost} commands.
+ * The parsed options of the {@code audit}, {@code lost} and {@code drained} commands.
  *
  * @param databases keyed by their names in the report
  * @param user the database role; null for the driver's default
@@ -23,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * @param since how far back fence rows are read
  * @param settle the delay after the first pass before suspicious transactions are checked again
  * @param fenceRetention the shortest among the participants; zero if none of them purges
+ * @param quiet how long a drained cluster must have had no new transaction
  */
 record Options(
-        List<URI> coordinators,
+        List<Target> targets,
         Map<String, DatabaseUrl> databases,
         String cluster,
         @Nullable String user,
@@ -33,14 +36,16 @@ record Options(
         boolean json,
         Duration since,
         Duration settle,
-        Duration fenceRetention) {
+        Duration fenceRetention,
+        Duration quiet) {
 
     static final String USAGE = """
             usage: java -jar concordat-coordinator.jar audit --coordinator=URL[,URL…] --database=JDBC-URL… [option…]
 
             Finds transactions that are partially committed, left prepared, or contradicted by a database. Read-only.
 
-              --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond
+              --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond;
+                                        also those of several clusters, each optionally as ID=URL[,URL…]
               --database=JDBC-URL       a participant's database, jdbc:postgresql://host:port/name; once for each
               --user=ROLE               database role; it needs only SELECT on concordat_fence
               --cluster=ID              as concordat.cluster-id of the nodes (concordat)
@@ -60,12 +65,33 @@ record Options(
     static final Set<String> OF_AUDIT =
             Set.of("coordinator", "database", "user", "cluster", "token-file", "since", "settle", "fence-retention");
 
+    static final Set<String> OF_DRAINED = Set.of("coordinator", "database", "user", "cluster", "token-file", "quiet");
+
     private static final Duration LONGEST_SETTLE = Duration.ofMinutes(10);
     private static final Duration LONGEST_SINCE = Duration.ofDays(3_650);
     private static final String SEE_HELP = "--help lists the options";
 
     Options {
-        coordinators = List.copyOf(coordinators);
+        targets = List.copyOf(targets);
+    }
+
+    List<URI> coordinators() {
+        return Targets.urls(targets);
+    }
+
+    /** Returns these options for one of the clusters. */
+    Options at(Target target) {
+        return new Options(
+                List.of(target),
+                databases,
+                Objects.requireNonNullElse(target.id(), cluster),
+                user,
+                tokenFile,
+                json,
+                since,
+                settle,
+                fenceRetention,
+                quiet);
     }
 
     /** Whether the arguments request help. */
@@ -94,16 +120,20 @@ record Options(
         String cluster = single(given, "cluster");
         String since = single(given, "since");
         String settle = single(given, "settle");
+        String quiet = single(given, "quiet");
         return new Options(
                 coordinators(given.getOrDefault("coordinator", List.of())),
-                databases(given.getOrDefault("database", List.of())),
+                known.equals(OF_DRAINED) && !given.containsKey("database")
+                        ? Map.of()
+                        : databases(given.getOrDefault("database", List.of())),
                 cluster == null ? "concordat" : cluster(cluster),
                 single(given, "user"),
                 single(given, "token-file"),
                 json,
                 since == null ? Duration.ofHours(24) : duration("since", since, LONGEST_SINCE),
                 settle == null ? Duration.ofSeconds(5) : duration("settle", settle, LONGEST_SETTLE),
-                fenceRetention(single(given, "fence-retention")));
+                fenceRetention(single(given, "fence-retention")),
+                quiet == null ? Duration.ofSeconds(60) : duration("quiet", quiet, LONGEST_SINCE));
     }
 
     private static Duration fenceRetention(@Nullable String text) {
@@ -160,13 +190,13 @@ record Options(
                 "Write a duration up to " + longest + " with its unit, such as 5s or 24h, or in ISO-8601");
     }
 
-    private static List<URI> coordinators(List<String> given) {
+    private static List<Target> coordinators(List<String> given) {
         if (given.isEmpty()) {
             throw new ClientFailure(
                     "No coordinator is named",
                     "Write --coordinator=http://127.0.0.1:8700, or several with commas between; " + SEE_HELP);
         }
-        return CoordinatorUrls.parse(given);
+        return Targets.parse(given);
     }
 
     private static Map<String, DatabaseUrl> databases(List<String> given) {

@@ -1,0 +1,122 @@
+package dev.concordat.coordinator.cli.audit;
+
+import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.judgement.Verdict;
+import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.client.Coordinators;
+import dev.concordat.coordinator.cli.client.Printable;
+import dev.concordat.coordinator.cli.client.TransactionReader;
+import dev.concordat.protocol.TransactionView;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import tools.jackson.databind.json.JsonMapper;
+
+/**
+ * Whether a cluster has finished draining.
+ *
+ * @param remaining what still depends on the cluster; empty if it is drained
+ * @param databases the number of databases that were checked
+ */
+record DrainReport(String cluster, List<String> remaining, int databases) {
+
+    static final String USAGE = """
+            usage: java -jar concordat-coordinator.jar drained --coordinator=URL[,URL…] [--database=JDBC-URL…] [option…]
+
+            Checks that a cluster gets no new transactions, has none unfinished, and has no prepared branch. Read-only.
+
+              --coordinator=URL[,URL…]  all nodes of the draining cluster
+              --database=JDBC-URL       a participant's database; once for each
+              --quiet=DURATION          time without a new transaction; at least the longest transaction timeout (60s)
+              --user=ROLE               database role
+              --cluster=ID              the cluster id, if the nodes do not report it (concordat)
+              --token-file=FILE         file with the token for the coordinators, if the environment has none
+              --json                    print JSON instead of text
+              --help
+
+            environment: PGPASSWORD (or ~/.pgpass) for the databases, CONCORDAT_TOKEN for the coordinators
+            exit code: 0 drained, 4 not yet, 1 the query failed
+            """;
+
+    /** Reads the databases first: a branch that is finished afterwards was decided, which the cluster then shows. */
+    static DrainReport read(Options options, List<DatabaseReader> databases, Coordinators coordinators, Instant now) {
+        List<String> remaining = new ArrayList<>();
+        for (DatabaseReader database : databases) {
+            DatabaseReading reading = database.of(List.of());
+            long prepared = reading.prepared().stream()
+                    .filter(branch -> branch.cluster().equals(options.cluster()))
+                    .count();
+            if (prepared > 0) {
+                remaining.add("branches prepared in " + reading.database() + ": " + prepared);
+            }
+        }
+        for (String status : List.of("active", "committing", "aborting")) {
+            newest(coordinators, "&status=" + status)
+                    .ifPresent(view -> remaining.add("transactions are " + status + ", such as " + view.transaction()));
+        }
+        newest(coordinators, "")
+                .filter(view -> view.createdAt().isAfter(now.minus(options.quiet())))
+                .ifPresent(view -> remaining.add("a transaction began at " + view.createdAt() + ", within the last "
+                        + options.quiet().toSeconds()
+                        + " s; check that all initiators have concordat.coordinator.clusters." + options.cluster()
+                        + ".draining=true"));
+        coordinators.urls().forEach(node -> undecided(coordinators, node).ifPresent(remaining::add));
+        return new DrainReport(options.cluster(), remaining, databases.size());
+    }
+
+    private static Optional<TransactionView> newest(Coordinators coordinators, String query) {
+        Answer page = coordinators.get("v1/transactions?limit=1" + query, "items");
+        if (page.isProblem()) {
+            throw page.failure();
+        }
+        return page.body().path("items").valueStream().findFirst().map(TransactionReader::view);
+    }
+
+    /** Each node knows only the inquiries that it received itself. */
+    private static Optional<String> undecided(Coordinators coordinators, URI node) {
+        try {
+            long branches = coordinators
+                    .probe(node, "v1/undecided")
+                    .json()
+                    .path("branches")
+                    .asLong(0);
+            return branches == 0
+                    ? Optional.empty()
+                    : Optional.of("undecided branches that participants inquire about at " + node + ": " + branches);
+        } catch (IOException down) {
+            // Participants cannot inquire there either.
+            return Optional.empty();
+        }
+    }
+
+    Verdict verdict() {
+        return remaining.isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
+    }
+
+    String text() {
+        if (!remaining.isEmpty()) {
+            return "Cluster " + cluster + " is not drained yet:\n"
+                    + remaining.stream()
+                            .map(line -> "  " + Printable.of(line) + "\n")
+                            .collect(Collectors.joining());
+        }
+        return "Cluster " + cluster + " is drained. Remove it from the services' configuration, then stop its nodes.\n"
+                + (databases == 0
+                        ? "No database was checked, so a branch of a participant that is down would be missed; add --database.\n"
+                        : "");
+    }
+
+    String json() {
+        var root = JsonMapper.shared()
+                .createObjectNode()
+                .put("cluster", cluster)
+                .put("drained", remaining.isEmpty())
+                .put("databases", databases);
+        remaining.forEach(root.putArray("remaining")::add);
+        return root.toPrettyString();
+    }
+}
