@@ -257,6 +257,7 @@
           <include>postgresql.md</include>
           <include>problems.md</include>
           <include>runbook.md</include>
+          <include>scaling.md</include>
           <include>security.md</include>
           <include>upgrading.md</include>
         </includes>

@@ -14,6 +14,9 @@ import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
 import java.time.Instant;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -214,6 +217,12 @@ class ArchitectureTest {
             .dependOnClassesThat()
             .resideInAPackage("java.net.http..")
             .because("retries and timeouts of requests to the coordinators are decided in one place");
+
+    @ArchTest
+    static final ArchRule branchKeysNameTheirCluster = noClasses()
+            .should()
+            .callConstructor(BranchKey.class, TransactionId.class, BranchId.class)
+            .because("recovery would inquire about such a branch at the default cluster, which may not be its own");
 
     @ArchTest
     static final ArchRule onlyWebUsesServlets = noClasses()

@@ -48,7 +48,7 @@ class ConcordatHealthIndicatorTest {
         when(arrivals.admission()).thenReturn(admission);
         when(arrivals.members()).thenReturn(List.of(members));
         return Objects.requireNonNull(
-                new ConcordatHealthIndicator(new ParticipantHealth(arrivals, () -> null)).health(true));
+                new ConcordatHealthIndicator(new ParticipantHealth(arrivals, () -> null, Map::of)).health(true));
     }
 
     @Test

@@ -2,10 +2,9 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.client.CoordinatorClient;
-import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.cluster.ClientFactory;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
-import dev.concordat.participant.internal.discovery.NodeSources;
 import dev.concordat.participant.internal.initiator.CoordinatedTransactionTemplate;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalAdvisor;
 import dev.concordat.participant.internal.initiator.GlobalTransactionalPostProcessor;
@@ -16,13 +15,9 @@ import dev.concordat.participant.internal.initiator.ToleratesRollbackPostProcess
 import dev.concordat.participant.internal.initiator.UnsettledTransactionTemplate;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import dev.concordat.participant.internal.lifecycle.Identity;
-import dev.concordat.participant.internal.settings.CoordinatorBundle;
-import dev.concordat.participant.internal.settings.InvalidSettingException;
-import dev.concordat.participant.internal.settings.TokenFile;
 import dev.concordat.participant.propagation.BranchPropagationInterceptor;
 import dev.concordat.participant.propagation.OutgoingCalls;
 import dev.concordat.participant.propagation.PropagationHosts;
-import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -30,7 +25,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -66,43 +60,8 @@ class ConcordatAutoConfiguration {
     @Bean
     @Lazy
     @ConditionalOnMissingBean
-    CoordinatorClient concordatCoordinatorClient(
-            ConcordatProperties properties,
-            CoordinatorServiceProperties service,
-            NodeSources sources,
-            ObjectProvider<SslBundles> bundles,
-            ObjectProvider<ObservationRegistry> observations) {
-        ConcordatProperties.Coordinator coordinator = properties.coordinator();
-        if (coordinator.urls().isEmpty() && !service.isSet()) {
-            throw new InvalidSettingException(
-                    "No coordinator is configured, so global transactions cannot be committed.",
-                    "Set concordat.coordinator.urls to the URLs of the coordinators, such"
-                            + " as http://127.0.0.1:8700, or set concordat.enabled=false, which"
-                            + " turns global transactions off and gives up atomicity.");
-        }
-        String bundle = coordinator.sslBundle();
-        CoordinatorSettings settings = new CoordinatorSettings(
-                sources.of(
-                        "concordat.coordinator",
-                        properties.clusterId(),
-                        coordinator.urls(),
-                        service.service(),
-                        service.allowedHosts(),
-                        bundle),
-                TokenFile.shown(coordinator.token(), coordinator.tokenFile()),
-                coordinator.connectTimeout(),
-                coordinator.requestTimeout(),
-                coordinator.hedgeAfter(),
-                bundle == null ? null : CoordinatorBundle.open(bundles.getIfAvailable(), bundle),
-                !properties.awaitCompletion().isZero());
-        CoordinatorClient client =
-                new CoordinatorClient(settings, observations.getIfUnique(() -> ObservationRegistry.NOOP));
-        client.checkCluster().ifPresent(conflict -> {
-            throw new InvalidSettingException(
-                    conflict + ". They could decide one transaction differently.",
-                    "List only the nodes of one cluster, or give all nodes the same concordat.raft.members.");
-        });
-        return client;
+    CoordinatorClient concordatCoordinatorClient(ClientFactory clients, ConcordatProperties properties) {
+        return clients.createDefault(properties.clusterId());
     }
 
     @Bean

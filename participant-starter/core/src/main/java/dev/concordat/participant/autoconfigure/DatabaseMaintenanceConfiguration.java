@@ -1,13 +1,13 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseMaintenance;
 import dev.concordat.participant.internal.jdbc.datasource.SlotCapacity;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import java.time.Duration;
-import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -23,20 +23,21 @@ class DatabaseMaintenanceConfiguration {
     DatabaseMaintenance concordatDatabaseMaintenance(
             DataSourceRegistry arrivals,
             Identity identity,
-            ObjectProvider<CoordinatorClient> coordinators,
+            Clusters clusters,
             ConcordatProperties properties,
             FenceProperties fence) {
         Duration retention = fence.retention().orElse(null);
         return new DatabaseMaintenance(
                 arrivals,
                 new SlotCapacity(properties.participant().slotReserve()),
+                clusters,
                 retention == null
                         ? null
-                        : database -> new FencePurge(
+                        : (database, cluster) -> new FencePurge(
                                 database.source(),
                                 database.phaseTwo(),
-                                identity.owner(),
+                                new Gid.Owner(cluster.id(), identity.participant()),
                                 retention,
-                                inquiries -> coordinators.getObject().outcomes(inquiries, INQUIRY_BUDGET)));
+                                inquiries -> cluster.client().outcomes(inquiries, INQUIRY_BUDGET)));
     }
 }

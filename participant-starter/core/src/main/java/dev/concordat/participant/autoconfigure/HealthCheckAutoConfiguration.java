@@ -3,6 +3,7 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.health.ParticipantHealth;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.ParticipantLifecycle;
+import dev.concordat.participant.internal.recovery.ClusterRecovery;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -17,7 +18,8 @@ class HealthCheckAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    ParticipantHealth concordatParticipantHealth(DataSourceRegistry arrivals, ParticipantLifecycle lifecycle) {
-        return new ParticipantHealth(arrivals, lifecycle::delivery);
+    ParticipantHealth concordatParticipantHealth(
+            DataSourceRegistry arrivals, ParticipantLifecycle lifecycle, ClusterRecovery recovery) {
+        return new ParticipantHealth(arrivals, lifecycle::delivery, recovery::describeClusters);
     }
 }

@@ -1,6 +1,6 @@
 package dev.concordat.participant.autoconfigure;
 
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseStart;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -29,8 +29,13 @@ class ParticipantStartConfiguration {
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static DatabaseStart concordatDatabaseStart(
-            ObjectProvider<ConcordatProperties> properties, ObjectProvider<CoordinatorClient> coordinators) {
-        return new DatabaseStart(() -> settings(properties.getObject()), coordinators::getObject);
+            ObjectProvider<ConcordatProperties> properties, ObjectProvider<Clusters> clusters) {
+        return new DatabaseStart(() -> settings(properties.getObject()), () -> {
+            Clusters all = clusters.getObject();
+            // Creates the client here: a bean cannot be created on another thread while the context starts.
+            all.defaultCluster().client();
+            return all;
+        });
     }
 
     private static DatabaseStart.Settings settings(ConcordatProperties properties) {

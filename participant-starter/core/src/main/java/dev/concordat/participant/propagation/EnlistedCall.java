@@ -55,7 +55,8 @@ final class EnlistedCall implements OutgoingCall {
     private TransactionHeader value() {
         return new TransactionHeader(scope.transaction(), scope.timeLeft(), branch)
                 .withPrepare(scope.prepare())
-                .withCompactBranches();
+                .withCompactBranches()
+                .withCluster(scope.cluster().parameter());
     }
 
     @Override
@@ -71,10 +72,11 @@ final class EnlistedCall implements OutgoingCall {
         try {
             BranchesHeader header = BranchesHeader.parse(String.join(
                     ", ", fields.stream().filter(value -> !value.isBlank()).toList()));
+            BranchesHeader ofThisCluster = scope.echo().check(header, scope.book());
             if (status < FIRST_ERROR) {
-                scope.book().answered(branch, header);
+                scope.book().answered(branch, ofThisCluster);
             } else {
-                scope.book().failed(branch, header);
+                scope.book().failed(branch, ofThisCluster);
             }
             header.branches().stream()
                     .filter(entry -> isOfTheCallee(entry.branch().value()))

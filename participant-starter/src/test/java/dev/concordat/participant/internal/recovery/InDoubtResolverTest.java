@@ -6,6 +6,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
@@ -39,12 +40,13 @@ class InDoubtResolverTest {
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
             resource,
-            new CoordinatorClient(new CoordinatorSettings(
-                    List.of(URI.create(coordinator.url())),
-                    null,
-                    Duration.ofSeconds(5),
-                    Duration.ofSeconds(5),
-                    Duration.ofSeconds(5))),
+            Clusters.of(new CoordinatorClient(new CoordinatorSettings(
+                            List.of(URI.create(coordinator.url())),
+                            null,
+                            Duration.ofSeconds(5),
+                            Duration.ofSeconds(5),
+                            Duration.ofSeconds(5))))
+                    .defaultCluster(),
             phaseTwo,
             GRACE);
 

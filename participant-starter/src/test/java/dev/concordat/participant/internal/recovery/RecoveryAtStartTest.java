@@ -14,6 +14,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
 import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
@@ -204,7 +205,7 @@ class RecoveryAtStartTest {
                         .branches(server)
                         .blocking(new Gid.Owner("concordat", new ParticipantName("bank"))),
                 owner,
-                coordinators,
+                Clusters.of(coordinators),
                 Duration.ofSeconds(grace),
                 new RecoveryAtStart.Bounds(
                         Duration.ZERO, Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofSeconds(age)))) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.resource.ScopeEnlister;
@@ -14,6 +15,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
 import java.security.SecureRandom;
@@ -88,6 +90,17 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         assertThat(other.vote(branch).vote()).isEqualTo(Vote.PREPARED);
         assertThat(timesCommitted(item)).isZero();
         rollBack(other, branch);
+    }
+
+    /** A resource that drops the cluster would make recovery inquire at another one, which aborts a committed branch. */
+    @Test
+    void keepsTheClusterOfABranch() {
+        BranchKey branch = prepare(transaction, item, new OwningCluster("second", false, true));
+        R other = instance(enlister);
+
+        untilFinal(() -> isInDoubt(other, branch), Boolean::booleanValue);
+
+        assertThat(commit(other, branch)).isEqualTo(CommitResult.DONE);
     }
 
     @Test
@@ -186,13 +199,18 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private BranchKey futureBranch() {
         BranchKey sample = prepare(newTransaction(), UUID.randomUUID().toString());
         rollBack(instance(enlister), sample);
-        return new BranchKey(transaction, sample.branch());
+        return OwningCluster.STANDARD.key(transaction, sample.branch());
     }
 
     private BranchKey prepare(TransactionId id, String what) {
+        return prepare(id, what, OwningCluster.STANDARD);
+    }
+
+    private BranchKey prepare(TransactionId id, String what, OwningCluster cluster) {
         R resource = instance(enlister);
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("contract"));
-        BranchScope.Binding binding = new BranchScope(id, branches, TIMEOUT, System::nanoTime).bind();
+        BranchScope.Binding binding =
+                new BranchScope(id, branches, TIMEOUT, System::nanoTime, PrepareMode.ON_RETURN, cluster).bind();
         try {
             work(resource, what);
         } finally {
@@ -201,7 +219,7 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         assertThat(branches.prepared())
                 .as("the branches that the work prepared")
                 .hasSize(1);
-        return new BranchKey(id, branches.prepared().get(0));
+        return cluster.key(id, branches.prepared().get(0));
     }
 
     private static CommitResult commit(ParticipantResource resource, BranchKey branch) {

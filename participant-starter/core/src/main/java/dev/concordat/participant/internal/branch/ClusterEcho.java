@@ -7,8 +7,8 @@ import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.Vote;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,7 +28,7 @@ public final class ClusterEcho {
     private final Map<BranchId, Entry> misplaced = new LinkedHashMap<>();
 
     /** Branches that named no cluster and were taken for the default's. The caller may have another default, so they stay unnamed. */
-    private final Set<BranchId> unnamed = new HashSet<>();
+    private final Set<BranchId> unnamed = new LinkedHashSet<>();
 
     public ClusterEcho(OwningCluster cluster) {
         this.cluster = cluster;

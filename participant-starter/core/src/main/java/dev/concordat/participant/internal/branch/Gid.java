@@ -61,11 +61,6 @@ public record Gid(Owner owner, BranchKey key, Duration timeout) {
         }
     }
 
-    /** Returns the prefix shared by all gids of the default cluster. */
-    public static String prefix(Owner owner) {
-        return SCHEME + ":" + owner.cluster() + ":";
-    }
-
     /** Returns the prefix shared by the gids of all branches of this branch's transaction. */
     public static String transactionPrefix(Owner owner, BranchKey key) {
         return PREFIX + owner.clusterOf(key) + ":" + key.transaction() + ":";

@@ -64,9 +64,13 @@ public final class NodeSources {
                 prefix + ".service=" + name);
     }
 
-    /** Returns all entries of a service, trusted or not. May block, and throws if the registry is unreachable. */
-    public List<ServiceEntry> entries(String service) {
-        return registry.obtain().entries(service);
+    /** Returns the trusted entries of a service, of any cluster. May block, and throws if the registry is unreachable. */
+    public List<ServiceEntry> trustedEntries(
+            String prefix, String service, List<String> allowedHosts, @Nullable String sslBundle) {
+        TrustedHosts trusted = trusted(prefix, allowedHosts, sslBundle);
+        return registry.obtain().entries(service).stream()
+                .filter(entry -> trusted.test(entry.url()))
+                .toList();
     }
 
     private TrustedHosts trusted(String prefix, List<String> allowedHosts, @Nullable String sslBundle) {

@@ -25,8 +25,14 @@ public final class ParticipantHealth {
 
     private final DataSourceRegistry arrivals;
     private final Supplier<@Nullable Delivery> delivery;
+    private final Supplier<Map<String, String>> clusters;
 
-    public ParticipantHealth(DataSourceRegistry arrivals, Supplier<@Nullable Delivery> delivery) {
+    /** {@code clusters} describes the coordinator clusters by their ids; it is empty for a service that has only one. */
+    public ParticipantHealth(
+            DataSourceRegistry arrivals,
+            Supplier<@Nullable Delivery> delivery,
+            Supplier<Map<String, String>> clusters) {
+        this.clusters = clusters;
         this.arrivals = arrivals;
         this.delivery = delivery;
     }
@@ -47,6 +53,10 @@ public final class ParticipantHealth {
         Delivery running = delivery.get();
         if (running != null && !members.isEmpty()) {
             describe(running.status(), report, findings);
+        }
+        Map<String, String> states = clusters.get();
+        if (!states.isEmpty()) {
+            report.put("clusters", states);
         }
         if (!findings.isEmpty()) {
             report.put("findings", findings);

@@ -1,6 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.protocol.TransactionId;
+import dev.concordat.participant.internal.context.BranchScope;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,5 +12,5 @@ public interface Admission {
 
     /** Returns the reason why no branch of the transaction may begin now, with a remedy; null if one may. */
     @Nullable
-    String refusal(TransactionId transaction);
+    String refusal(BranchScope scope);
 }

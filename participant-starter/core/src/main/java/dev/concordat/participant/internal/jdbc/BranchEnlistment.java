@@ -102,7 +102,7 @@ public final class BranchEnlistment {
             throw new BranchRefusedException(scope.transaction(), "it has timed out", null);
         }
         Home.At home = home(scope, connection);
-        String refusal = home.database().admission().refusal(scope.transaction());
+        String refusal = home.database().admission().refusal(scope);
         if (refusal != null) {
             throw BranchRefusedException.overloaded(scope.transaction(), refusal, null);
         }

@@ -8,6 +8,7 @@ import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -111,8 +112,10 @@ public final class ClusterRecovery {
         unconfigured = counts;
     }
 
-    /** Returns the number of prepared branches of each cluster that this service does not use, as of the last round. Thread-safe. */
-    public Map<String, Long> unconfigured() {
-        return unconfigured;
+    /** Describes the clusters by their ids, including unconfigured ones with branches; empty if there is only the default. Thread-safe. */
+    public Map<String, String> describeClusters() {
+        Map<String, String> states = new LinkedHashMap<>(clusters.describe());
+        unconfigured.forEach((id, count) -> states.put(id, "not configured, prepared branches: " + count));
+        return states.size() == 1 ? Map.of() : states;
     }
 }

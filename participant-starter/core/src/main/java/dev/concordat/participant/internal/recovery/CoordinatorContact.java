@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.recovery;
 
 import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -55,14 +54,6 @@ public final class CoordinatorContact {
     /** Returns the reason why no branch should begin in this scope now, or null if one may. */
     public @Nullable String refusal(BranchScope scope) {
         return of(scope.cluster()).refusal(scope.transaction());
-    }
-
-    public @Nullable String refusal(TransactionId transaction) {
-        return of(OwningCluster.STANDARD).refusal(transaction);
-    }
-
-    public @Nullable String refusal() {
-        return of(OwningCluster.STANDARD).refusal();
     }
 
     /** Whether a branch of some cluster may begin, according to the last known state. Sends no request, for monitoring. */

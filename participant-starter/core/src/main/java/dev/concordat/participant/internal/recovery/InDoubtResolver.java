@@ -3,9 +3,7 @@ package dev.concordat.participant.internal.recovery;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
 import dev.concordat.participant.internal.branch.WaitingSince;
-import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Cluster;
-import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.protocol.Limits;
@@ -47,15 +45,6 @@ public final class InDoubtResolver {
         this.cluster = cluster;
         this.phaseTwo = phaseTwo;
         this.bounds = new RecoveryPlan.Bounds(grace, Limits.MAX_INQUIRIES);
-    }
-
-    public InDoubtResolver(
-            ParticipantName self,
-            OrderHandler resource,
-            CoordinatorClient coordinators,
-            PhaseTwo phaseTwo,
-            Duration grace) {
-        this(self, resource, Clusters.of(coordinators).defaultCluster(), phaseTwo, grace);
     }
 
     /** Sets a listener that runs when a branch was finished by inquiry, because its order had not arrived. */

@@ -2,7 +2,7 @@ package dev.concordat.participant.internal.recovery;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -35,6 +36,9 @@ public final class RecoveryAtStart implements AutoCloseable {
     private final Bounds bounds;
     private final BackgroundWork work = new BackgroundWork(THREADS);
     private final PhaseTwo phaseTwo;
+    /** The startup does not wait for a branch of a cluster that this service does not use. */
+    private Predicate<BranchKey> resolvable = branch -> true;
+
     private boolean over;
     private volatile List<BlockingBranch> seen = List.of();
 
@@ -55,14 +59,16 @@ public final class RecoveryAtStart implements AutoCloseable {
             OrderHandler resource,
             Supplier<List<BlockingBranch>> blocking,
             Gid.Owner owner,
-            CoordinatorClient coordinators,
+            Clusters clusters,
             Duration grace,
             Bounds bounds) {
         PhaseTwo phaseTwo = new PhaseTwo(resource, THREADS, bounds.patience());
         Duration soonest = grace.compareTo(bounds.age()) < 0 ? grace : bounds.age();
-        InDoubtResolver resolver = new InDoubtResolver(owner.participant(), resource, coordinators, phaseTwo, soonest);
+        ClusterRecovery recovery = new ClusterRecovery(owner.participant(), resource, clusters, phaseTwo, soonest);
 
-        return new RecoveryAtStart(resource, resolver::run, blocking, phaseTwo, bounds);
+        RecoveryAtStart created = new RecoveryAtStart(resource, recovery::run, blocking, phaseTwo, bounds);
+        created.resolvable = clusters::knows;
+        return created;
     }
 
     RecoveryAtStart(
@@ -87,6 +93,7 @@ public final class RecoveryAtStart implements AutoCloseable {
             Set<BranchKey> former = resource.inDoubt().stream()
                     .filter(branch -> branch.age().compareTo(bounds.age()) >= 0)
                     .map(PreparedBranch::branch)
+                    .filter(resolvable)
                     .collect(Collectors.toCollection(LinkedHashSet::new));
             work.repeat("resolve branches in doubt at startup", bounds.interval(), this::round);
             if (!former.isEmpty()) {

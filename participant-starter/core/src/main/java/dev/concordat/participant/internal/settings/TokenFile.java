@@ -52,7 +52,12 @@ public final class TokenFile implements Supplier<List<String>> {
      * @param file the file that contains the token instead
      */
     public static @Nullable Supplier<String> shown(@Nullable String token, @Nullable String file) {
-        Supplier<List<String>> one = of("concordat.coordinator.token", token, file, 1);
+        return shown("concordat.coordinator.token", token, file);
+    }
+
+    /** Like {@link #shown(String, String)}, for the token property of another cluster. */
+    public static @Nullable Supplier<String> shown(String property, @Nullable String token, @Nullable String file) {
+        Supplier<List<String>> one = of(property, token, file, 1);
         return one == null ? null : () -> one.get().get(0);
     }
 

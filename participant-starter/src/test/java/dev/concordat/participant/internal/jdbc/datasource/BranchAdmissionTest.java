@@ -21,6 +21,7 @@ import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecker;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.dialect.Vitals;
+import dev.concordat.participant.internal.recovery.ClusterContact;
 import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
@@ -36,6 +37,7 @@ class BranchAdmissionTest {
     private static final DatabaseIdentity HERE = new DatabaseIdentity("server", 1);
 
     private final CoordinatorContact contact = mock();
+    private final ClusterContact cluster = mock();
     private final SlotGate slots = mock();
     private final HeldTransactions held = mock();
     private final Member orders = member();
@@ -45,6 +47,10 @@ class BranchAdmissionTest {
             BranchRegistry.ofInitiator(new ParticipantName("bank"), false),
             Duration.ofMinutes(1),
             System::nanoTime);
+
+    BranchAdmissionTest() {
+        when(contact.of(any())).thenReturn(cluster);
+    }
 
     private Member member() {
         JdbcResource resource = mock();
@@ -74,7 +80,7 @@ class BranchAdmissionTest {
 
     @Test
     void rejectsABranchWithoutACoordinatorRegardlessOfSlots() {
-        when(contact.refusal()).thenReturn("nobody is there");
+        when(cluster.refusal()).thenReturn("nobody is there");
 
         assertThat(admission.refusal(scope)).isEqualTo("nobody is there");
         verify(slots, never()).refusal(any(), anyInt());

@@ -8,6 +8,7 @@ import static org.mockito.Mockito.when;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.JdbcResource;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
@@ -51,7 +52,7 @@ class DatabaseStartTest {
                 Duration.ofSeconds(30),
                 Duration.ofMillis(20),
                 Duration.ofSeconds(4));
-        return new DatabaseStart(() -> settings, () -> mock());
+        return new DatabaseStart(() -> settings, () -> Clusters.of(mock()));
     }
 
     @AfterEach

@@ -38,7 +38,7 @@ public final class BranchAdmission {
      */
     @Nullable
     public String refusal(BranchScope scope) {
-        String refusal = contact.refusal();
+        String refusal = contact.of(scope.cluster()).refusal();
         if (refusal != null || members.get().stream().anyMatch(member -> holds(member, scope))) {
             return refusal;
         }

@@ -127,11 +127,11 @@ public final class DataSourceRegistry implements DisposableBean {
                     connections::reconnect,
                     databases.introductions(),
                     phaseTwo -> parts.resource(phaseTwo, connections.applicationSize()),
-                    transaction -> {
+                    scope -> {
                         if (!examined) {
                             examineEarly(source);
                         }
-                        return contact.refusal(transaction);
+                        return contact.refusal(scope);
                     });
             Member member = new Member(
                     connections,

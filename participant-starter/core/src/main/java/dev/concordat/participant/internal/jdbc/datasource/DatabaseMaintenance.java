@@ -1,5 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
+import dev.concordat.participant.internal.cluster.Cluster;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.fence.FencePurge;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
@@ -8,7 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.SmartLifecycle;
 
@@ -25,8 +27,12 @@ public final class DatabaseMaintenance implements SmartLifecycle {
 
     private final DataSourceRegistry arrivals;
     private final SlotCapacity capacity;
-    private final @Nullable Function<ParticipatingDatabase, FencePurge> purges;
+    private final @Nullable BiFunction<ParticipatingDatabase, Cluster, FencePurge> purges;
+    private final Clusters clusters;
     private @Nullable BackgroundWork work;
+
+    /** The rows of one cluster in one database. */
+    private record Rows(ParticipatingDatabase database, Cluster cluster) {}
 
     private record Scheduled(FencePurge purge, long dueNanos) {
 
@@ -39,7 +45,9 @@ public final class DatabaseMaintenance implements SmartLifecycle {
     public DatabaseMaintenance(
             DataSourceRegistry arrivals,
             SlotCapacity capacity,
-            @Nullable Function<ParticipatingDatabase, FencePurge> purges) {
+            Clusters clusters,
+            @Nullable BiFunction<ParticipatingDatabase, Cluster, FencePurge> purges) {
+        this.clusters = clusters;
         this.arrivals = arrivals;
         this.capacity = capacity;
         this.purges = purges;
@@ -52,7 +60,7 @@ public final class DatabaseMaintenance implements SmartLifecycle {
             work = new BackgroundWork(1);
             work.repeat("check max_prepared_transactions", Duration.ofSeconds(5), this::checkCapacity);
             if (purges != null) {
-                Map<ParticipatingDatabase, Scheduled> schedule = new HashMap<>();
+                Map<Rows, Scheduled> schedule = new HashMap<>();
                 work.repeat("purge the fence tables", TICK, () -> purge(schedule, purges));
             }
         }
@@ -62,22 +70,26 @@ public final class DatabaseMaintenance implements SmartLifecycle {
         capacity.check(arrivals.members());
     }
 
-    private void purge(
-            Map<ParticipatingDatabase, Scheduled> schedule, Function<ParticipatingDatabase, FencePurge> create) {
+    private void purge(Map<Rows, Scheduled> schedule, BiFunction<ParticipatingDatabase, Cluster, FencePurge> create) {
         List<ParticipatingDatabase> databases = arrivals.members().stream()
                 .map(Member::database)
                 .filter(database -> database.introduction()
                         .filter(known -> !known.standby())
                         .isPresent())
                 .toList();
-        schedule.keySet().retainAll(databases);
-        for (ParticipatingDatabase database : databases) {
-            Scheduled next = schedule.get(database);
+        List<Rows> all = databases.stream()
+                .flatMap(database -> clusters.all().stream()
+                        .filter(Cluster::isConfirmed)
+                        .map(cluster -> new Rows(database, cluster)))
+                .toList();
+        schedule.keySet().retainAll(all);
+        for (Rows rows : all) {
+            Scheduled next = schedule.get(rows);
             if (next == null) {
-                FencePurge purge = create.apply(database);
-                schedule.put(database, Scheduled.after(Collections.min(List.of(FIRST_PURGE, purge.interval())), purge));
+                FencePurge purge = create.apply(rows.database(), rows.cluster());
+                schedule.put(rows, Scheduled.after(Collections.min(List.of(FIRST_PURGE, purge.interval())), purge));
             } else if (System.nanoTime() - next.dueNanos() >= 0) {
-                schedule.put(database, Scheduled.after(next.purge().step(), next.purge()));
+                schedule.put(rows, Scheduled.after(next.purge().step(), next.purge()));
             }
         }
     }

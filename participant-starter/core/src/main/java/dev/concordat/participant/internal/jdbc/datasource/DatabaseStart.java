@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.jdbc.datasource;
 
 import dev.concordat.participant.internal.branch.Gid;
-import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
@@ -30,7 +30,7 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
 
     private final long began = System.nanoTime();
     private final Supplier<Settings> settings;
-    private final Supplier<CoordinatorClient> coordinators;
+    private final Supplier<Clusters> clusters;
     private final List<AtStart> atStart = new ArrayList<>();
     private final List<BackgroundWork> later = new ArrayList<>();
     private final Thread exit = new Thread(this::exit, "concordat-start-ends");
@@ -52,9 +52,9 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
             boolean createsFence, Duration grace, Duration startWait, Duration interval, Duration patience) {}
 
     /** Takes suppliers, because DataSources are created before most other beans. */
-    public DatabaseStart(Supplier<Settings> settings, Supplier<CoordinatorClient> coordinators) {
+    public DatabaseStart(Supplier<Settings> settings, Supplier<Clusters> clusters) {
         this.settings = settings;
-        this.coordinators = coordinators;
+        this.clusters = clusters;
     }
 
     /**
@@ -71,7 +71,7 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
                 database.resource(),
                 database.resource()::blocking,
                 owner,
-                coordinators.get(),
+                clusters.get(),
                 recovery.grace(),
                 new RecoveryAtStart.Bounds(
                         recovery.startWait(),

@@ -31,7 +31,7 @@ public record FenceTable(String name) {
     private String insert(Gid.Owner owner, BranchKey key, String kind) {
         return "insert into " + name() + " (transaction_id, branch, participant, kind, coordinator) values ('"
                 + key.transaction() + "', '" + key.branch() + "', '" + owner.participant() + "', '" + kind + "', '"
-                + owner.cluster() + "')";
+                + owner.clusterOf(key) + "')";
     }
 
     /** Returns a query for the kind of a branch's row, with one column and at most one row. */

@@ -123,7 +123,7 @@ public final class FencePurge {
     private static PurgeRule.@Nullable Row row(AgedRow aged) {
         Position at = aged.position();
         try {
-            BranchKey key = new BranchKey(TransactionId.parse(at.transaction()), new BranchId(at.branch()));
+            BranchKey key = new BranchKey(TransactionId.parse(at.transaction()), new BranchId(at.branch()), null);
             FenceKind kind = aged.kind().equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE;
             return key.transaction().createdAt().isAfter(aged.now()) ? null : new PurgeRule.Row(key, kind, aged.age());
         } catch (IllegalArgumentException malformed) {

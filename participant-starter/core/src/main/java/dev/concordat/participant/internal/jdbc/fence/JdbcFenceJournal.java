@@ -52,14 +52,18 @@ public final class JdbcFenceJournal implements FenceJournal {
         }
         Set<TransactionId> transactions =
                 keys.stream().map(BranchKey::transaction).collect(Collectors.toCollection(LinkedHashSet::new));
+        // The table's key lacks the cluster.
+        Map<BranchKey, FenceKind> rows = new LinkedHashMap<>();
         jdbc.query(fence.get().table().selectOf(owner, transactions), row -> {
-            found.put(
+            rows.put(
                     new BranchKey(
                             TransactionId.parse(row.getString("transaction_id")),
-                            new BranchId(row.getString("branch"))),
+                            new BranchId(row.getString("branch")),
+                            null),
                     kind(row.getString("kind")));
         });
-        found.keySet().retainAll(Set.copyOf(keys));
+        keys.forEach(key -> Optional.ofNullable(rows.get(new BranchKey(key.transaction(), key.branch(), null)))
+                .ifPresent(kind -> found.put(key, kind)));
         return found;
     }
 

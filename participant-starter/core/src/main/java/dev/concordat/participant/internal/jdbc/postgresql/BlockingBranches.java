@@ -42,7 +42,7 @@ final class BlockingBranches {
 
     /** Returns the prepared branches, oldest first. */
     List<BlockingBranch> look() {
-        return jdbc.query(HELD, (row, number) -> read(row), Gid.prefix(owner)).stream()
+        return jdbc.query(HELD, (row, number) -> read(row), Gid.PREFIX).stream()
                 .flatMap(Optional::stream)
                 .toList();
     }

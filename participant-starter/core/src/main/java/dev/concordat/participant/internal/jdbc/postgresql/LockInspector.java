@@ -147,7 +147,7 @@ final class LockInspector {
                         OVERLAP,
                         (row, number) -> new Overlap(key, row.getString("gid"), row.getString("tables")),
                         backend,
-                        Gid.prefix(owner) + key.transaction() + ":")
+                        Gid.transactionPrefix(owner, key))
                 .stream()
                 .findFirst();
     }

@@ -68,14 +68,14 @@ final class PreparedTransactions {
     }
 
     List<PreparedBranch> all(Gid.Owner owner) {
-        return jdbc.query(COLUMNS, (row, number) -> read(owner, row), Gid.prefix(owner)).stream()
+        return jdbc.query(COLUMNS, (row, number) -> read(owner, row), Gid.PREFIX).stream()
                 .flatMap(Optional::stream)
                 .toList();
     }
 
     /** Returns this participant's prepared transactions that this service may not finish, oldest first. */
     List<Found> foreign(Gid.Owner owner) {
-        return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.prefix(owner)).stream()
+        return jdbc.query(COLUMNS, (row, number) -> found(row), Gid.PREFIX).stream()
                 .filter(found ->
                         found.isForeign() && Gid.parse(owner, found.gid()).isPresent())
                 .toList();

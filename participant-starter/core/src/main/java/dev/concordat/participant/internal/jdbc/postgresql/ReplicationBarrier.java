@@ -45,7 +45,7 @@ final class ReplicationBarrier {
     private static BranchKey unusedKey() {
         byte[] random = new byte[TransactionId.RANDOM_BYTES];
         ThreadLocalRandom.current().nextBytes(random);
-        return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId("barrier"));
+        return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId("barrier"), null);
     }
 
     private static boolean commit(Connection connection, String sql) throws SQLException {

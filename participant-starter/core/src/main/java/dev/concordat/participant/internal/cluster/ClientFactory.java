@@ -1,0 +1,112 @@
+package dev.concordat.participant.internal.cluster;
+
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.CoordinatorSettings;
+import dev.concordat.participant.internal.cluster.ClustersProperties.Entry;
+import dev.concordat.participant.internal.discovery.NodeSources;
+import dev.concordat.participant.internal.settings.CoordinatorBundle;
+import dev.concordat.participant.internal.settings.InvalidSettingException;
+import dev.concordat.participant.internal.settings.TokenFile;
+import dev.concordat.protocol.internal.TypedText;
+import dev.concordat.protocol.internal.discovery.ServiceEntry;
+import io.micrometer.observation.ObservationRegistry;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.ssl.SslBundles;
+
+/**
+ * Creates the client of a coordinator cluster from its properties.
+ *
+ * @param usual the default cluster's properties
+ */
+public record ClientFactory(
+        Entry usual,
+        Timing timing,
+        NodeSources sources,
+        ObjectProvider<SslBundles> bundles,
+        ObjectProvider<ObservationRegistry> observations) {
+
+    /** The settings of {@link CoordinatorSettings} that all clusters share. */
+    public record Timing(
+            Duration connectTimeout, Duration requestTimeout, Duration hedgeAfter, boolean awaitsCompletion) {}
+
+    boolean hasService() {
+        return usual.service() != null && !usual.service().isBlank();
+    }
+
+    private List<String> allowedHosts(Entry entry) {
+        return Objects.requireNonNullElse(
+                entry.allowedHosts(), Objects.requireNonNullElse(usual.allowedHosts(), List.of()));
+    }
+
+    /** Returns the entries of the default service that may be used. Blocks, and throws if the registry is unreachable. */
+    List<ServiceEntry> trustedEntries() {
+        return sources.trustedEntries(
+                ClustersProperties.PREFIX,
+                String.valueOf(usual.service()).strip(),
+                allowedHosts(usual),
+                usual.sslBundle());
+    }
+
+    public CoordinatorClient createDefault(String id) {
+        if (!usual.hasNodes()) {
+            throw new InvalidSettingException(
+                    "No coordinator is configured, so global transactions cannot be committed.",
+                    "Set concordat.coordinator.urls to the URLs of the coordinators, such"
+                            + " as http://127.0.0.1:8700, or set concordat.enabled=false, which"
+                            + " turns global transactions off and gives up atomicity.");
+        }
+        return create(ClustersProperties.PREFIX, id, usual);
+    }
+
+    /**
+     * Creates a client, and checks that its nodes are one cluster.
+     *
+     * @param entry overrides the default cluster's credentials and service
+     */
+    CoordinatorClient create(String prefix, String id, Entry entry) {
+
+        String bundle = entry.sslBundle() == null
+                ? usual.sslBundle()
+                : entry.sslBundle().strip();
+        CoordinatorSettings settings = new CoordinatorSettings(
+                sources.of(
+                        prefix,
+                        id,
+                        entry.urls(),
+                        entry.hasNodes() ? entry.service() : usual.service(),
+                        allowedHosts(entry),
+                        bundle),
+                token(prefix, entry),
+                timing.connectTimeout(),
+                timing.requestTimeout(),
+                timing.hedgeAfter(),
+                bundle == null
+                        ? null
+                        : CoordinatorBundle.open(bundles.getIfAvailable(), bundle, prefix + ".ssl-bundle"),
+                timing.awaitsCompletion());
+        CoordinatorClient client =
+                new CoordinatorClient(settings, observations.getIfUnique(() -> ObservationRegistry.NOOP));
+        client.checkCluster().ifPresent(conflict -> {
+            throw new InvalidSettingException(
+                    conflict + ". They could decide one transaction differently.",
+                    "List only the nodes of one cluster, or give all nodes the same concordat.raft.members.");
+        });
+        return client;
+    }
+
+    private @Nullable Supplier<String> token(String prefix, Entry entry) {
+        String token = entry.token();
+        String file = entry.tokenFile();
+        return token == null && file == null
+                ? TokenFile.shown(usual.token(), usual.tokenFile())
+                : TokenFile.shown(
+                        prefix + ".token",
+                        token == null ? null : TypedText.trim(token),
+                        file == null ? null : TypedText.path(file));
+    }
+}
