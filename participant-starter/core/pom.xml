@@ -135,6 +135,12 @@
       <artifactId>mysql-connector-j</artifactId>
       <optional>true</optional>
     </dependency>
+    <!-- Javadoc reads the protocol's sources, which use these annotations. Jackson 2 and 3 share them. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- The compiler needs the annotations that the driver's classes refer to. -->
     <dependency>
       <groupId>org.checkerframework</groupId>
