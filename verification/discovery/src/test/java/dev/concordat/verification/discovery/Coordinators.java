@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 final class Coordinators {
 
     static final String TOKEN = "token-for-the-discovery-tests";
+    private static final String OPERATOR = "operator-" + TOKEN;
 
     private final Workspace workspace;
     private final Registry registry;
@@ -79,7 +80,7 @@ final class Coordinators {
     String send(String node, String method, String path, String body) {
         HttpRequest request = HttpRequest.newBuilder(node(node).url().resolve(path))
                 .timeout(Workspace.LIMIT)
-                .header("Authorization", "Bearer " + TOKEN)
+                .header("Authorization", "Bearer " + (path.startsWith("/v1/cluster") ? OPERATOR : TOKEN))
                 .header("Content-Type", "application/json")
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
@@ -102,6 +103,7 @@ final class Coordinators {
         settings.put("concordat.raft.address", Objects.requireNonNull(raftAddresses.get(name)));
         settings.put("concordat.raft.election-timeout", "1s");
         settings.put("concordat.security.token", TOKEN);
+        settings.put("concordat.security.operator-token", OPERATOR);
         settings.put("concordat.participants.allowed-urls", "http://127.0.0.0/8");
         UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("concordat.repository", "../.."))
                 .resolve("coordinator/target/concordat-coordinator.jar"));

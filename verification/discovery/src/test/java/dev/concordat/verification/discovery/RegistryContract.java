@@ -83,19 +83,22 @@ abstract class RegistryContract {
     @Tag("long")
     void servicesKeepCommittingWhileAllCoordinatorsAreReplaced() throws Exception {
         Coordinators coordinators = new Coordinators(workspace, registry, 3);
+        List<URI> founders = coordinators.urls();
+        // The spares are not ready until they are added, so they must not be listed before.
+        for (String spare : List.of("n4", "n5", "n6")) {
+            coordinators.startSpare(spare);
+        }
         LocalPostgres postgres = closing(LocalPostgres.start());
         ApplicationContext orders = closing(Ledger.start(database(postgres, "orders"), registry, workspace));
         ApplicationContext stock = closing(Ledger.start(database(postgres, "stock"), registry, workspace));
         IntStream.rangeClosed(1, 3)
                 .forEach(index -> coordinators.node("n" + index).awaitReady());
-        awaitListed(orders, coordinators.urls());
+        awaitListed(orders, founders);
         Load load = closing(new Load(orders, stock));
         load.awaitProgress();
 
         for (int index = 1; index <= 3; index++) {
-            String spare = "n" + (index + 3);
-            coordinators.startSpare(spare);
-            coordinators.replace("n" + index, spare, index == 1);
+            coordinators.replace("n" + index, "n" + (index + 3), index == 1);
             load.awaitProgress();
         }
 
