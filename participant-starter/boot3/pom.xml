@@ -16,6 +16,8 @@
   <description>Makes a Spring Boot 3.5 application a participant and an initiator of global transactions</description>
   <properties>
     <java.version>17</java.version>
+    <!-- The tests are in verification/boot-3.5; -Dtest= must not fail here. -->
+    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
   <dependencies>
     <dependency>
