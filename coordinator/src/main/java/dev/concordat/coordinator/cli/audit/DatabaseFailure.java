@@ -1,11 +1,12 @@
 package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.Secrets;
 import java.sql.SQLException;
 
 /** Maps a database error to a message with a fix, based on its SQLSTATE. */
 final class DatabaseFailure {
+
+    static final String TOO_SLOW = "It took longer than 30 s: choose a shorter --since, or a time with less load";
 
     private DatabaseFailure() {}
 
@@ -15,22 +16,12 @@ final class DatabaseFailure {
         return new ClientFailure(
                 "The database " + url.shown() + " cannot be read: "
                         + message.lines().findFirst().orElse(state).replaceAll("[.\\s]+$", ""),
-                remedy(state));
+                url.product().remedy(e).orElseGet(() -> remedy(state)));
     }
 
     private static String remedy(String state) {
-        if (state.startsWith("28") || state.equals("08004")) {
-            return "Name the role by --user, and put its password into the environment as " + Secrets.PASSWORD
-                    + " or into ~/.pgpass";
-        }
-        if (state.startsWith("08")) {
-            return "Start the database or fix the network connection; the audit needs every database";
-        }
-        return switch (state) {
-            case "3D000" -> "Name an existing database";
-            case "42501" -> "Grant it: GRANT SELECT ON concordat_fence TO the role";
-            case "57014" -> "It took longer than 30 s: choose a shorter --since, or a time with less load";
-            default -> "Fix that and try again";
-        };
+        return state.startsWith("08")
+                ? "Start the database or fix the network connection; the audit needs every database"
+                : "Fix that and try again";
     }
 }

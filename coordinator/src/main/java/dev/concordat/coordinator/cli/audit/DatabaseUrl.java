@@ -15,29 +15,34 @@ import java.util.regex.Pattern;
  */
 record DatabaseUrl(String url, String place, String name) {
 
-    private static final Pattern FORM =
-            Pattern.compile("jdbc:postgresql:(?://(?<place>[^/?@]+)/)?(?<name>[^/?@:]+)(?<query>\\?.*)?");
-    private static final Pattern SECRET = Pattern.compile("[?&](ssl)?password=", Pattern.CASE_INSENSITIVE);
+    private static final Pattern FORM = Pattern.compile(
+            "jdbc:(?:postgresql|mysql|mariadb):(?://(?<place>[^/?@]+)/)?(?<name>[^/?@:]+)(?<query>\\?.*)?");
+    private static final Pattern SECRET = Pattern.compile("[?&;][a-z.]*password[0-9]?=", Pattern.CASE_INSENSITIVE);
 
     /**
      * Parses a URL.
      *
-     * @throws ClientFailure if it is not a PostgreSQL URL, names no database, or contains a password
+     * @throws ClientFailure if it is not the URL of a supported product, names no database, or contains a password
      */
     static DatabaseUrl parse(String text) {
         Matcher form = FORM.matcher(text);
         if (SECRET.matcher(text).find()) {
             throw new ClientFailure(
                     "--database has a password in it, which every user of this machine can read",
-                    "Put it into the environment as " + Secrets.PASSWORD + ", or into ~/.pgpass");
+                    "Put it into the environment as " + Secrets.PASSWORD + " or " + Secrets.MYSQL_PASSWORD
+                            + ", or into ~/.pgpass");
         }
         if (!form.matches()) {
             throw new ClientFailure(
-                    "--database=" + harmless(text) + " is not a PostgreSQL JDBC URL",
-                    "Write jdbc:postgresql://host:port/database, without a user or password before the host");
+                    "--database=" + harmless(text) + " is not a JDBC URL of PostgreSQL, MySQL or MariaDB",
+                    "Write jdbc:postgresql://host:port/database (or jdbc:mysql:, jdbc:mariadb:), without a user or password before the host");
         }
         String place = form.group("place");
         return new DatabaseUrl(text, place == null ? "localhost" : place, form.group("name"));
+    }
+
+    ProductReader product() {
+        return url.startsWith("jdbc:postgresql:") ? new PostgresReader() : new MySqlReader();
     }
 
     /** Returns the URL without its parameters, which may be sensitive. */

@@ -16,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,12 +29,12 @@ final class FenceReader {
     private static final int BATCH = 1_000;
 
     private static final String COLUMNS = "select transaction_id, branch, participant, kind = 'work' as work";
-    private static final String RECENT = " from concordat_fence where created_at >= now() - ? * interval '1 second'";
+    private static final String RECENT = " from concordat_fence where created_at >= %s";
     private static final String OF_OUR_CLUSTER =
             COLUMNS + RECENT + " and coordinator = ? order by created_at desc limit ?";
     private static final String OF_OTHER_CLUSTERS = "select count(*)" + RECENT + " and coordinator <> ?";
     private static final String OF_TRANSACTIONS =
-            COLUMNS + " from concordat_fence where transaction_id = any(?::bpchar[]) and coordinator = ? limit ?";
+            COLUMNS + " from concordat_fence where transaction_id in (%s) and coordinator = ? limit ?";
     private static final String PARTICIPANTS =
             "select distinct participant from concordat_fence where coordinator = ? limit ?";
 
@@ -60,22 +61,15 @@ final class FenceReader {
         static final Rows NONE = new Rows(List.of(), 0, false);
     }
 
-    static boolean exists(Connection connection) throws SQLException {
-        try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select to_regclass('concordat_fence') is not null")) {
-            row.next();
-            return row.getBoolean(1);
-        }
-    }
-
     /** Reads the rows of the given recent period, or the newest of them if there are too many. */
     Rows recent(Connection connection, Duration since) throws SQLException {
         List<FenceRow> found = new ArrayList<>();
-        boolean cutShort = read(connection, found, OF_OUR_CLUSTER, statement -> {
-            statement.setLong(1, since.toSeconds());
-            statement.setString(2, cluster);
-            statement.setInt(3, bounds.rows() + 1);
-        });
+        boolean cutShort =
+                read(connection, found, OF_OUR_CLUSTER.formatted(url.product().secondsAgo()), statement -> {
+                    statement.setLong(1, since.toSeconds());
+                    statement.setString(2, cluster);
+                    statement.setInt(3, bounds.rows() + 1);
+                });
         return new Rows(found, foreign(connection, since), cutShort);
     }
 
@@ -85,12 +79,12 @@ final class FenceReader {
         List<FenceRow> found = new ArrayList<>();
         boolean cutShort = false;
         for (int from = 0; from < ids.size(); from += BATCH) {
-            Object[] batch =
-                    ids.subList(from, Math.min(from + BATCH, ids.size())).toArray();
-            cutShort |= read(connection, found, OF_TRANSACTIONS, statement -> {
-                statement.setArray(1, connection.createArrayOf("text", batch));
-                statement.setString(2, cluster);
-                statement.setInt(3, bounds.rows() + 1);
+            // Ids are validated and need no escaping. As literals they have the column's type, so its index is used.
+            String batch = ids.subList(from, Math.min(from + BATCH, ids.size())).stream()
+                    .collect(Collectors.joining("','", "'", "'"));
+            cutShort |= read(connection, found, OF_TRANSACTIONS.formatted(batch), statement -> {
+                statement.setString(1, cluster);
+                statement.setInt(2, bounds.rows() + 1);
             });
         }
         return new Rows(found, 0, cutShort);
@@ -131,7 +125,8 @@ final class FenceReader {
     }
 
     private long foreign(Connection connection, Duration since) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(OF_OTHER_CLUSTERS)) {
+        try (PreparedStatement statement = connection.prepareStatement(
+                OF_OTHER_CLUSTERS.formatted(url.product().secondsAgo()))) {
             statement.setLong(1, since.toSeconds());
             statement.setString(2, cluster);
             try (ResultSet row = statement.executeQuery()) {
@@ -159,11 +154,13 @@ final class FenceReader {
     }
 
     /** Returns when the oldest row of any cluster was written; null if there is none. */
-    static @Nullable Instant oldestRow(Connection connection) throws SQLException {
+    @Nullable
+    Instant oldestRow(Connection connection) throws SQLException {
         try (Statement statement = connection.createStatement();
-                ResultSet row = statement.executeQuery("select min(created_at) from concordat_fence")) {
+                ResultSet row =
+                        statement.executeQuery("select " + url.product().earliestMillis() + " from concordat_fence")) {
             row.next();
-            return row.getTimestamp(1) == null ? null : row.getTimestamp(1).toInstant();
+            return row.getObject(1) == null ? null : Instant.ofEpochMilli(row.getLong(1));
         }
     }
 }

@@ -2,6 +2,8 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.judgement.Finding;
+import dev.concordat.coordinator.cli.audit.judgement.MySqlServerReading;
+import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,12 +55,17 @@ final class JsonReport {
                 .map(PreparedBranch::age)
                 .max(Comparator.naturalOrder())
                 .ifPresent(age -> node.put("oldestPreparedSeconds", seconds(age)));
-        node.put("slots", reading.server().slots());
-        node.put("slotsUsed", reading.server().used());
-        node.put("oldestXidAge", reading.server().oldestXidAge());
-        node.put("fsync", reading.server().fsync());
-        node.put("fullPageWrites", reading.server().fullPageWrites());
-        node.put("synchronousCommit", reading.server().synchronousCommit());
+        switch (reading.server()) {
+            case PostgresServerReading server -> {
+                node.put("slots", server.slots());
+                node.put("slotsUsed", server.used());
+                node.put("oldestXidAge", server.oldestXidAge());
+                node.put("fsync", server.fsync());
+                node.put("fullPageWrites", server.fullPageWrites());
+                node.put("synchronousCommit", server.synchronousCommit());
+            }
+            case MySqlServerReading server -> node.put("fsync", server.flushesLog());
+        }
         node.put("fenceRows", reading.fence().size());
         node.put("cutShort", reading.cutShort());
         node.put("preparedCutShort", reading.preparedCutShort());

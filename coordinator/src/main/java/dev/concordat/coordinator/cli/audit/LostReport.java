@@ -26,7 +26,7 @@ final class LostReport {
             completes them. Read-only. Name the database of every participant.
 
               --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond
-              --database=JDBC-URL       a participant's database, jdbc:postgresql://host:port/name; once for each
+              --database=JDBC-URL       a participant's database, jdbc:postgresql|mysql|mariadb://host:port/name; once for each
               --user=ROLE               database role; it needs only SELECT on concordat_fence
               --cluster=ID              as concordat.cluster-id of the nodes (concordat)
               --fence-retention=TIME    the participants' shortest concordat.participant.fence-retention, or off (7d)
@@ -34,7 +34,7 @@ final class LostReport {
               --json                    print JSON instead of text
               --help
 
-            environment: PGPASSWORD (or ~/.pgpass) for the databases, CONCORDAT_TOKEN for the coordinators
+            environment: PGPASSWORD (or ~/.pgpass) and MYSQL_PWD for the databases, CONCORDAT_TOKEN for the coordinators
             exit code: 0 nothing is lost, 4 something is, 1 the query failed
             """;
 

@@ -46,7 +46,7 @@ record Options(
 
               --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond;
                                         also those of several clusters, each optionally as ID=URL[,URL…]
-              --database=JDBC-URL       a participant's database, jdbc:postgresql://host:port/name; once for each
+              --database=JDBC-URL       a participant's database, jdbc:postgresql|mysql|mariadb://host:port/name; once for each
               --user=ROLE               database role; it needs only SELECT on concordat_fence
               --cluster=ID              as concordat.cluster-id of the nodes (concordat)
               --since=DURATION          how far back fence rows are read, by the start time of their branch (PT24H)
@@ -56,7 +56,7 @@ record Options(
               --json                    print JSON instead of text
               --help
 
-            environment: PGPASSWORD (or ~/.pgpass) for the databases, CONCORDAT_TOKEN for the coordinators
+            environment: PGPASSWORD (or ~/.pgpass) and MYSQL_PWD for the databases, CONCORDAT_TOKEN for the coordinators
             exit code: 0 nothing wrong, 3 violations, 4 warnings or in doubt for more than 60 s, 1 the query failed
             """;
 

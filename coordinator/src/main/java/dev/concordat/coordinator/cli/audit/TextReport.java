@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
 import dev.concordat.coordinator.cli.audit.judgement.Finding;
+import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.Severity;
 import dev.concordat.coordinator.cli.client.Invocation;
@@ -34,7 +35,9 @@ final class TextReport {
                         Printable.of(reading.database()),
                         reading.prepared().size(),
                         oldest(reading),
-                        reading.server().used() + " of " + reading.server().slots(),
+                        reading.server() instanceof PostgresServerReading server
+                                ? server.used() + " of " + server.slots()
+                                : "no limit",
                         reading.fence().size() + (reading.cutShort() ? "+" : ""))));
         text.append("\n").append(transactions(result)).append("\n");
         Instant purgedBefore = result.evidence().purge().before();

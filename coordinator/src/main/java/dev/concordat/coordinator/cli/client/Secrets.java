@@ -16,11 +16,21 @@ import org.jspecify.annotations.Nullable;
  *
  * @param token sent to the coordinators, if they require one
  * @param password the database role's password; without it the driver reads the file named by {@code PGPASSFILE}
+ * @param mySqlPassword the password for MySQL and MariaDB, if it differs
  */
-public record Secrets(@Nullable String token, @Nullable String password) {
+public record Secrets(
+        @Nullable String token,
+        @Nullable String password,
+        @Nullable String mySqlPassword) {
+
+    /** Creates secrets with one password for all databases. */
+    public Secrets(@Nullable String token, @Nullable String password) {
+        this(token, password, null);
+    }
 
     public static final String TOKEN = "CONCORDAT_TOKEN";
     public static final String PASSWORD = "PGPASSWORD";
+    public static final String MYSQL_PASSWORD = "MYSQL_PWD";
 
     private static final int MAX_FILE_BYTES = 1024 * 1024;
     private static final Pattern VISIBLE = Pattern.compile("[\\x21-\\x7e]+");
@@ -52,7 +62,8 @@ public record Secrets(@Nullable String token, @Nullable String password) {
                     "The first line of " + tokenFile + " is no token",
                     "It must have visible ASCII characters only, as tokens of concordat.security have");
         }
-        return new Secrets(token, of(environment).password());
+        Secrets others = of(environment);
+        return new Secrets(token, others.password(), others.mySqlPassword());
     }
 
     /**
@@ -66,11 +77,15 @@ public record Secrets(@Nullable String token, @Nullable String password) {
         if (token != null && !VISIBLE.matcher(token).matches()) {
             throw malformed(TOKEN, "visible ASCII characters only, as every token has");
         }
-        String password = given(environment.getOrDefault(PASSWORD, ""));
+        return new Secrets(token, password(environment, PASSWORD), password(environment, MYSQL_PASSWORD));
+    }
+
+    private static @Nullable String password(Map<String, String> environment, String name) {
+        String password = given(environment.getOrDefault(name, ""));
         if (password != null && CONTROL.matcher(password).find()) {
-            throw malformed(PASSWORD, "no control characters");
+            throw malformed(name, "no control characters");
         }
-        return new Secrets(token, password);
+        return password;
     }
 
     private static @Nullable String given(String value) {

@@ -55,7 +55,7 @@ class DatabaseReaderIT {
     @Test
     void catalogQueriesCostLessThanHalfOfTheJitThreshold() throws SQLException {
         try (Connection connection = database.connect()) {
-            assertThat(List.of(DatabaseReader.SERVER, DatabaseReader.PREPARED))
+            assertThat(List.of(PostgresReader.SERVER, PostgresReader.PREPARED))
                     .allSatisfy(sql ->
                             assertThat(PlanCost.generic(connection, sql)).isLessThan(PlanCost.JIT_THRESHOLD / 2));
         }
@@ -205,9 +205,9 @@ class DatabaseReaderIT {
 
                 copy.promote();
 
-                assertThat(ofCopy.recent(HOUR).server().started())
+                assertThat(ofCopy.recent(HOUR).server().server())
                         .isNotEqualTo(
-                                reader(original, SMALL).recent(HOUR).server().started());
+                                reader(original, SMALL).recent(HOUR).server().server());
             }
         }
     }

@@ -114,9 +114,9 @@ class OptionsTest {
             --coordinator=http://127.0.0.1:8700/v1       | is not the address of a coordinator
             --coordinator=,                              | is not the address of a coordinator
             --coordinator=http://a_b:8700                | is not the address of a coordinator
-            --database=jdbc:mysql://127.0.0.1/bank       | is not a PostgreSQL JDBC URL
-            --database=jdbc:postgresql://127.0.0.1:5432/ | is not a PostgreSQL JDBC URL
-            --database=bank_a                            | is not a PostgreSQL JDBC URL
+            --database=jdbc:h2://127.0.0.1/bank          | is not a JDBC URL of
+            --database=jdbc:postgresql://127.0.0.1:5432/ | is not a JDBC URL of
+            --database=bank_a                            | is not a JDBC URL of
             """)
     void rejectsInvalidArguments(String argument, String reason) {
         assertThatThrownBy(() -> parse(COORDINATOR, DATABASE, argument))

@@ -8,9 +8,9 @@ import dev.concordat.coordinator.cli.audit.judgement.Evidence;
 import dev.concordat.coordinator.cli.audit.judgement.FenceRow;
 import dev.concordat.coordinator.cli.audit.judgement.Homes;
 import dev.concordat.coordinator.cli.audit.judgement.Judge;
+import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.Purge;
-import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.Word;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.protocol.BranchView;
@@ -74,7 +74,7 @@ class ReportsTest {
     private Evidence evidence() {
         List<DatabaseReading> readings = List.of(new DatabaseReading(
                 "bank_b",
-                new ServerReading("127.0.0.1:5432", NOW, true, true, "on", 1000, 2, 50, 200_000_000),
+                new PostgresServerReading("127.0.0.1:5432", NOW, true, true, "on", 1000, 2, 50, 200_000_000),
                 prepared,
                 List.of(),
                 true,

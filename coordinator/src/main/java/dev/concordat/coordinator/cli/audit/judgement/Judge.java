@@ -31,7 +31,12 @@ public final class Judge {
         Set<String> servers = new TreeSet<>();
         for (DatabaseReading reading : evidence.databases()) {
             if (servers.add(reading.server().server())) {
-                found.addAll(ServerRules.judge(reading.database(), reading.server(), usesTcc(evidence, reading)));
+                found.addAll(
+                        switch (reading.server()) {
+                            case PostgresServerReading server ->
+                                PostgresServerRules.judge(reading.database(), server, usesTcc(evidence, reading));
+                            case MySqlServerReading server -> server.judge(reading.database());
+                        });
             }
             found.addAll(DatabaseRules.judge(reading));
             reading.prepared().stream()

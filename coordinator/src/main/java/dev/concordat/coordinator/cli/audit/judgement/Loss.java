@@ -67,6 +67,9 @@ public record Loss(
                     + branch.name().branch() + "' AND participant = '"
                     + branch.name().participant() + "';";
         }
-        return (commit ? "COMMIT" : "ROLLBACK") + " PREPARED '" + branch.gid() + "';";
+        String verb = commit ? "COMMIT" : "ROLLBACK";
+        return branch.xid() != null
+                ? "XA " + verb + " " + branch.xid() + ";"
+                : verb + " PREPARED '" + branch.gid() + "';";
     }
 }

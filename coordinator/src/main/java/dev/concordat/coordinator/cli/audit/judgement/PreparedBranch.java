@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param age the time since it was prepared, by the database's clock
  * @param tables some of the tables that it holds locks on
  * @param tcc null for a prepared transaction
+ * @param xid the name of an XA transaction, as XA statements take it; null in PostgreSQL and for TCC
  */
 public record PreparedBranch(
         String database,
@@ -22,7 +23,8 @@ public record PreparedBranch(
         Duration timeout,
         Duration age,
         List<String> tables,
-        @Nullable Tcc tcc) {
+        @Nullable Tcc tcc,
+        @Nullable String xid) {
 
     /**
      * The record of a TCC branch.
@@ -35,7 +37,19 @@ public record PreparedBranch(
     /** Creates the branch of a prepared transaction. */
     public PreparedBranch(
             String database, String cluster, BranchName name, Duration timeout, Duration age, List<String> tables) {
-        this(database, cluster, name, timeout, age, tables, null);
+        this(database, cluster, name, timeout, age, tables, null, null);
+    }
+
+    /** Creates the branch of an open TCC record. */
+    public PreparedBranch(
+            String database,
+            String cluster,
+            BranchName name,
+            Duration timeout,
+            Duration age,
+            List<String> tables,
+            Tcc tcc) {
+        this(database, cluster, name, timeout, age, tables, tcc, null);
     }
 
     /** The prefix of the names of all Concordat prepared transactions. */
@@ -51,8 +65,11 @@ public record PreparedBranch(
         tables = List.copyOf(tables);
     }
 
-    /** Returns its name in the database, which needs no escaping in a string literal. */
+    /** Returns its name in the database. That of PostgreSQL needs no escaping in a string literal. */
     public String gid() {
+        if (xid != null) {
+            return xid;
+        }
         return SCHEME + cluster + ":" + name.transaction() + ":" + name.branch() + ":" + name.participant() + ":"
                 + timeout.toMillis();
     }

@@ -60,8 +60,10 @@ class JudgeTest {
         return pair(state).work("a", "1", "bank-a").tombstone("b", "2", "bank-b");
     }
 
-    private static ServerReading with(boolean fsync, boolean pages, String commit, int slots, int used, long age) {
-        return new ServerReading("127.0.0.1:5432", Scene.CREATED, fsync, pages, commit, slots, used, age, 200_000_000);
+    private static PostgresServerReading with(
+            boolean fsync, boolean pages, String commit, int slots, int used, long age) {
+        return new PostgresServerReading(
+                "127.0.0.1:5432", Scene.CREATED, fsync, pages, commit, slots, used, age, 200_000_000);
     }
 
     static Stream<Red> contradictions() {

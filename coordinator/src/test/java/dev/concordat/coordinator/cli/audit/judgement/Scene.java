@@ -20,8 +20,8 @@ final class Scene {
     static final String CLUSTER = "concordat";
     static final Instant CREATED = TRANSACTION.createdAt();
     static final Instant DECIDED = CREATED.plusSeconds(1);
-    static final ServerReading SOUND =
-            new ServerReading("127.0.0.1:5432", CREATED, true, true, "on", 100, 2, 50, 200_000_000);
+    static final PostgresServerReading SOUND =
+            new PostgresServerReading("127.0.0.1:5432", CREATED, true, true, "on", 100, 2, 50, 200_000_000);
 
     private final List<FenceRow> fence = new ArrayList<>();
     private final List<PreparedBranch> prepared = new ArrayList<>();
@@ -29,7 +29,7 @@ final class Scene {
     private final List<BranchView> branches = new ArrayList<>();
     private @Nullable Word word;
     private @Nullable Instant oldestRow = CREATED.minusSeconds(3_600);
-    private ServerReading server = SOUND;
+    private PostgresServerReading server = SOUND;
     private Instant at = DECIDED.plusSeconds(5);
     private boolean hasFence = true;
     private long foreignRows;
@@ -166,7 +166,7 @@ final class Scene {
         return this;
     }
 
-    Scene server(ServerReading reading) {
+    Scene server(PostgresServerReading reading) {
         server = reading;
         return this;
     }
@@ -256,8 +256,8 @@ final class Scene {
                 first ? tccTable : DatabaseReading.TccTable.ABSENT);
     }
 
-    private ServerReading startedAt(Instant started) {
-        return new ServerReading(
+    private PostgresServerReading startedAt(Instant started) {
+        return new PostgresServerReading(
                 server.address(),
                 started,
                 server.fsync(),

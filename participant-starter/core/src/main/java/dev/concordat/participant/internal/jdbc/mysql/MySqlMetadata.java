@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
 import dev.concordat.participant.internal.jdbc.mysql.Sessions.Login;
+import dev.concordat.protocol.internal.XaNames;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -86,7 +87,7 @@ final class MySqlMetadata {
         try (Statement statement = connection.createStatement();
                 ResultSet row = statement.executeQuery(LOGIN)) {
             row.next();
-            long server = Long.parseUnsignedLong(Xid.hash(row.getString(1)), 16);
+            long server = Long.parseUnsignedLong(XaNames.hash(row.getString(1)), 16);
             return new Login(server, row.getString(2), row.getString(3), isOn(row.getString(4)));
         }
     }

@@ -4,11 +4,8 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import dev.concordat.protocol.internal.XaNames;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -24,31 +21,18 @@ record Xid(String gtrid, String bqual, long format) {
 
     private static final Duration LONGEST = Duration.ofMillis(Integer.MAX_VALUE);
 
-    private static final int HASH_BYTES = 8;
-    private static final int NAME_LENGTH = 21;
-
     static Xid of(Gid gid, String schema) {
-        String name = gid.owner().participant().value();
+
         return new Xid(
                 gid.key().transaction() + ":" + gid.key().branch(),
-                prefix(gid.owner(), schema) + hash(gid.owner().clusterOf(gid.key())) + ":"
-                        + name.substring(0, Math.min(name.length(), NAME_LENGTH)),
+                XaNames.qualifier(
+                        gid.owner().participant().value(), schema, gid.owner().clusterOf(gid.key())),
                 Math.min(gid.timeout().toMillis(), LONGEST.toMillis()));
     }
 
     /** Returns how the bqual of this participant's branches in this schema begins, for all clusters. */
     static String prefix(Gid.Owner owner, String schema) {
-        return Gid.PREFIX + hash(owner.participant() + ":" + schema);
-    }
-
-    /** Returns the first 64 bits of the SHA-256 digest, in hexadecimal. */
-    static String hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java platform has SHA-256", e);
-        }
+        return XaNames.prefix(owner.participant().value(), schema);
     }
 
     /** Returns the gid that this name stands for if it is a branch of this owner, cluster and schema. */

@@ -10,18 +10,18 @@ import java.util.List;
  * off {@code synchronous_commit} is a warning: PREPARE TRANSACTION and COMMIT PREPARED are flushed regardless, but
  * plain commits, including tombstones, are not.
  */
-final class ServerRules {
+final class PostgresServerRules {
 
     private static final int FIFTH = 5;
 
-    private ServerRules() {}
+    private PostgresServerRules() {}
 
     /**
      * Returns the findings for the server of {@code database}.
      *
      * @param usesTcc whether all its audited databases have TCC records, and so may do without prepared transactions
      */
-    static List<Finding> judge(String database, ServerReading server, boolean usesTcc) {
+    static List<Finding> judge(String database, PostgresServerReading server, boolean usesTcc) {
         List<Finding> found = new ArrayList<>();
         if (!server.fsync()) {
             found.add(Finding.ofDatabase(
@@ -68,7 +68,7 @@ final class ServerRules {
         return found;
     }
 
-    private static List<Finding> slots(String database, ServerReading server) {
+    private static List<Finding> slots(String database, PostgresServerReading server) {
         if (server.slots() == 0) {
             return List.of(
                     Finding.ofDatabase(

@@ -1,0 +1,214 @@
+package dev.concordat.coordinator.cli.audit;
+
+import dev.concordat.coordinator.cli.audit.judgement.BranchName;
+import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.judgement.MySqlServerReading;
+import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.protocol.internal.XaNames;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import org.jspecify.annotations.Nullable;
+
+/** Reads MySQL and MariaDB, both through the MariaDB driver. */
+final class MySqlReader implements ProductReader {
+
+    private static final int NO_SUCH_TABLE = 1146;
+    private static final int TABLE_DENIED = 1142;
+
+    private static final String SERVER = """
+            select concat(@@hostname, ':', @@port, @@datadir), @@innodb_flush_log_at_trx_commit in (1, 3),
+                   @@log_bin = 0 or @@sync_binlog = 1
+            """;
+
+    /** An entry of {@code XA RECOVER}, which lists the transactions of all schemas. */
+    private record Xid(String gtrid, String bqual, long format) {}
+
+    @Override
+    public Connection connect(DatabaseUrl url, @Nullable String user, Secrets secrets) throws SQLException {
+        Properties properties = new Properties();
+        if (user != null) {
+            properties.setProperty("user", user);
+        }
+        String password = secrets.mySqlPassword() != null ? secrets.mySqlPassword() : secrets.password();
+        if (password != null) {
+            properties.setProperty("password", password);
+        }
+        properties.setProperty("connectTimeout", "10000");
+        properties.setProperty("socketTimeout", "60000");
+        String address =
+                url.url().replaceFirst("^jdbc:mysql:", "jdbc:mariadb:").replaceFirst("(?i)sslMode=PREFERRED", "");
+        if (!address.equals(url.url()) && !address.matches("(?i).*[?&](sslMode|useSsl)=.*")) {
+            // As Connector/J does by default: TLS if the server offers it. MySQL's default authentication needs it.
+            try {
+                Properties encrypted = new Properties();
+                encrypted.putAll(properties);
+                encrypted.setProperty("sslMode", "trust");
+                return DriverManager.getConnection(address, encrypted);
+            } catch (SQLException e) {
+                if (!String.valueOf(e.getMessage()).contains("ssl not enabled")) {
+                    throw e;
+                }
+            }
+        }
+        return DriverManager.getConnection(address, properties);
+    }
+
+    @Override
+    public void limitStatements(Connection connection) throws SQLException {
+        boolean isMariaDb = connection.getMetaData().getDatabaseProductVersion().contains("MariaDB");
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(
+                    isMariaDb ? "set session max_statement_time = 30" : "set session max_execution_time = 30000");
+        }
+    }
+
+    @Override
+    public boolean isStandby(Connection connection) throws SQLException {
+        return ProductReader.flag(connection, "select cast(@@read_only as char) not in ('0', 'OFF')");
+    }
+
+    /** An XID holds only hashes of its owner and no time. The branch's fence row has them, and can be read uncommitted. */
+    @Override
+    public Prepared prepared(Connection connection, String database, int limit) throws SQLException {
+        List<PreparedBranch> prepared = new ArrayList<>();
+        if (hasFence(connection)) {
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+            for (Xid xid : recover(connection)) {
+                branch(connection, database, xid).ifPresent(prepared::add);
+            }
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+        }
+        prepared.sort(Comparator.comparing(PreparedBranch::age).reversed());
+        return new Prepared(prepared.stream().limit(limit).toList(), List.of(), prepared.size() > limit);
+    }
+
+    private static List<Xid> recover(Connection connection) throws SQLException {
+        List<Xid> found = new ArrayList<>();
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("xa recover")) {
+            while (row.next()) {
+                String data = new String(row.getBytes("data"), StandardCharsets.ISO_8859_1);
+                int length = row.getInt("gtrid_length");
+                found.add(new Xid(data.substring(0, length), data.substring(length), row.getLong("formatID")));
+            }
+        }
+        found.removeIf(
+                xid -> !xid.bqual().startsWith(XaNames.PREFIX) || !xid.gtrid().matches("\\w{26}:[\\w.-]{1,32}"));
+        return found;
+    }
+
+    private Optional<PreparedBranch> branch(Connection connection, String database, Xid xid) throws SQLException {
+        String[] key = xid.gtrid().split(":", 2);
+        try (PreparedStatement statement = connection.prepareStatement("select participant, coordinator, database(), "
+                + ageMillis() + " from concordat_fence where transaction_id = ? and branch = ?")) {
+            statement.setString(1, key[0]);
+            statement.setString(2, key[1]);
+            try (ResultSet row = statement.executeQuery()) {
+                while (row.next()) {
+                    if (XaNames.qualifier(row.getString(1), row.getString(3), row.getString(2))
+                            .equals(xid.bqual())) {
+                        return Optional.of(new PreparedBranch(
+                                database,
+                                row.getString(2),
+                                BranchName.of(key[0], key[1], row.getString(1)),
+                                Duration.ofMillis(xid.format()),
+                                Duration.ofMillis(row.getLong(4)),
+                                List.of(),
+                                null,
+                                "'" + xid.gtrid() + "','" + xid.bqual() + "'," + xid.format()));
+                    }
+                }
+                return Optional.empty();
+            }
+        } catch (IllegalArgumentException malformed) {
+            throw new ClientFailure(
+                    "concordat_fence of " + database + " holds a row that no participant writes: "
+                            + malformed.getMessage(),
+                    "Find out who wrote it");
+        }
+    }
+
+    @Override
+    public ServerReading server(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(SERVER)) {
+            row.next();
+            return new MySqlServerReading(row.getString(1), row.getBoolean(2), row.getBoolean(3));
+        }
+    }
+
+    @Override
+    public boolean hasFence(Connection connection) throws SQLException {
+        return exists(connection, "concordat_fence");
+    }
+
+    /** The server does not reveal whether a table exists that the user may not read. */
+    @Override
+    public DatabaseReading.TccTable tccTable(Connection connection) throws SQLException {
+        try {
+            return exists(connection, "concordat_tcc")
+                    ? DatabaseReading.TccTable.READ
+                    : DatabaseReading.TccTable.ABSENT;
+        } catch (SQLException e) {
+            if (e.getErrorCode() == TABLE_DENIED) {
+                return DatabaseReading.TccTable.UNREADABLE;
+            }
+            throw e;
+        }
+    }
+
+    private static boolean exists(Connection connection, String table) throws SQLException {
+        try {
+            return ProductReader.flag(connection, "select count(*) = 0 from " + table + " where 1 = 0");
+        } catch (SQLException e) {
+            if (e.getErrorCode() == NO_SUCH_TABLE) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    @Override
+    public String secondsAgo() {
+        return "utc_timestamp(6) - interval ? second";
+    }
+
+    @Override
+    public String ageMillis() {
+        return "greatest(0, timestampdiff(microsecond, created_at, utc_timestamp(6)) div 1000)";
+    }
+
+    @Override
+    public String earliestMillis() {
+        return "timestampdiff(microsecond, '1970-01-01', min(created_at)) div 1000";
+    }
+
+    @Override
+    public Optional<String> remedy(SQLException e) {
+        return Optional.ofNullable(
+                switch (e.getErrorCode()) {
+                    case 1045, 1698 ->
+                        "Name the user by --user or in the URL, and put its password into the environment as "
+                                + Secrets.MYSQL_PASSWORD;
+                    case 1044, TABLE_DENIED -> "Grant it: GRANT SELECT ON the_database.* TO the user";
+                    case 1049 -> "Name an existing database";
+                    case 1227, 1401 -> "Grant it: GRANT XA_RECOVER_ADMIN ON *.* TO the user";
+                    case 1969, 3024 -> DatabaseFailure.TOO_SLOW;
+                    default -> null;
+                });
+    }
+}

@@ -1,0 +1,63 @@
+package dev.concordat.coordinator.cli.audit;
+
+import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
+import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
+import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
+import dev.concordat.coordinator.cli.client.Secrets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The part of reading a database that depends on its product. Implementations are stateless. */
+interface ProductReader {
+
+    /**
+     * The prepared transactions of one database.
+     *
+     * @param unreadable names that have Concordat's prefix but not its format
+     * @param cutShort whether there are more than were read
+     */
+    record Prepared(List<PreparedBranch> branches, List<String> unreadable, boolean cutShort) {}
+
+    /** Opens a connection, with limits on the time to connect. */
+    Connection connect(DatabaseUrl url, @Nullable String user, Secrets secrets) throws SQLException;
+
+    /** Limits the time of the connection's statements to 30 s. */
+    void limitStatements(Connection connection) throws SQLException;
+
+    /** Whether the server is a standby or replica, which does not list all prepared transactions. */
+    boolean isStandby(Connection connection) throws SQLException;
+
+    /** Reads the oldest prepared transactions, up to the limit. */
+    Prepared prepared(Connection connection, String database, int limit) throws SQLException;
+
+    ServerReading server(Connection connection) throws SQLException;
+
+    boolean hasFence(Connection connection) throws SQLException;
+
+    DatabaseReading.TccTable tccTable(Connection connection) throws SQLException;
+
+    /** Returns the SQL for the time that lies a number of seconds back, which is its one parameter. */
+    String secondsAgo();
+
+    /** Returns the SQL for the milliseconds since the column {@code created_at}. */
+    String ageMillis();
+
+    /** Returns the SQL for the epoch milliseconds of the earliest {@code created_at}. */
+    String earliestMillis();
+
+    /** Returns the fix for an error that is specific to the product. */
+    Optional<String> remedy(SQLException e);
+
+    /** Returns the one boolean that a query selects. */
+    static boolean flag(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(sql)) {
+            return row.next() && row.getBoolean(1);
+        }
+    }
+}

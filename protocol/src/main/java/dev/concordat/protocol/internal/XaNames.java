@@ -1,0 +1,39 @@
+package dev.concordat.protocol.internal;
+
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** The branch qualifier of XA transactions in MySQL and MariaDB. The format is durable: it must never change. */
+public final class XaNames {
+
+    /** How every branch qualifier begins. */
+    public static final String PREFIX = "concordat:";
+
+    private static final int HASH_BYTES = 8;
+    private static final int NAME_LENGTH = 21;
+
+    private XaNames() {}
+
+    /** Returns the prefix, a hash of the cluster id, a colon, and for operators the start of the participant's name. */
+    public static String qualifier(String participant, String schema, String cluster) {
+        return prefix(participant, schema) + hash(cluster) + ":"
+                + participant.substring(0, Math.min(participant.length(), NAME_LENGTH));
+    }
+
+    /** Returns how the qualifiers of a participant's branches in a schema begin, for all clusters. */
+    public static String prefix(String participant, String schema) {
+        return PREFIX + hash(participant + ":" + schema);
+    }
+
+    /** Returns the first 64 bits of the SHA-256 digest, in hexadecimal. */
+    public static String hash(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest, 0, HASH_BYTES);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}
