@@ -112,11 +112,16 @@ class RollingUpgradeIT {
                     .contains("Upgrade node n3");
         }
 
+        String lock = "{\"holder\":\"job\",\"ttl\":\"1m\"}";
+        assertThat(three.send(0, "PUT", "/v1/locks/a", lock))
+                .contains("A lock needs feature level 6", "Upgrade node n3");
+
         three.stop(2);
         three.start(2, null);
         three.awaitReady(PATIENCE);
         await().atMost(PATIENCE).untilAsserted(() -> assertThat(three.levels()).containsOnly(PRESENT));
         assertThat(three.post(2, "/v1/transactions/" + UpgradeLoad.identifier() + "/commit", held))
                 .contains("participant-unreachable");
+        assertThat(three.send(2, "PUT", "/v1/locks/a", lock)).contains("\"token\":1");
     }
 }

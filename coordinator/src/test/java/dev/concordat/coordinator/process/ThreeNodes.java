@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** A cluster of three processes, each of which can run this build or another. */
@@ -32,17 +35,44 @@ final class ThreeNodes implements AutoCloseable {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final List<Integer> ports = new ArrayList<>();
     private final List<@Nullable Process> running = new ArrayList<>();
-    private final String members;
+    private final List<Integer> raftPorts = new ArrayList<>();
+
+    private @Nullable RaftNetwork network;
 
     ThreeNodes(Path directory) throws IOException {
         this.directory = directory;
-        List<String> addresses = new ArrayList<>();
+
         for (int node = 0; node < NODES; node++) {
             ports.add(Ports.free());
             running.add(null);
-            addresses.add("n" + (node + 1) + "=127.0.0.1:" + Ports.free());
+            raftPorts.add(Ports.free());
         }
-        this.members = String.join(",", addresses);
+    }
+
+    private String members() {
+        return IntStream.range(0, NODES)
+                .mapToObj(node -> "n" + (node + 1) + "=" + (network == null ? "127.0.0.1" : RaftNetwork.hostOf(node))
+                        + ":" + raftPorts.get(node))
+                .collect(Collectors.joining(","));
+    }
+
+    /** Routes the Raft connections through a network that can be partitioned. Call it before starting any node. */
+    RaftNetwork network() throws IOException {
+        network = new RaftNetwork(raftPorts, directory);
+        return network;
+    }
+
+    /** Sends a signal such as {@code STOP} or {@code CONT} to the node's process. */
+    void signal(int node, String signal) throws IOException, InterruptedException {
+        long pid = Objects.requireNonNull(running.get(node)).pid();
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + signal + " " + pid)
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    void kill(int node) {
+        Objects.requireNonNull(running.get(node)).destroyForcibly().onExit().join();
     }
 
     List<String> urls() {
@@ -73,6 +103,9 @@ final class ThreeNodes implements AutoCloseable {
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
                 List.of("-Xmx192m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m"));
+        if (network != null) {
+            command.add("-Djdk.net.hosts.file=" + network.hostsFile(node));
+        }
         command.addAll(
                 build == null
                         ? UnpackedJar.of(JAR).words()
@@ -80,7 +113,7 @@ final class ThreeNodes implements AutoCloseable {
         command.addAll(List.of(
                 "--server.port=" + ports.get(node),
                 "--concordat.node-id=n" + (node + 1),
-                "--concordat.raft.members=" + members,
+                "--concordat.raft.members=" + members(),
                 "--concordat.data-dir=" + directory.resolve("data" + node)));
         return new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -145,10 +178,15 @@ final class ThreeNodes implements AutoCloseable {
 
     /** Posts and returns the response body, regardless of the status. */
     String post(int node, String path, String body) throws IOException, InterruptedException {
+        return send(node, "POST", path, body);
+    }
+
+    /** Sends a request and returns the response body, regardless of the status. */
+    String send(int node, String method, String path, String body) throws IOException, InterruptedException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(urls().get(node) + path))
                 .timeout(Duration.ofSeconds(20))
                 .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
         return http.send(request, HttpResponse.BodyHandlers.ofString()).body();
     }
@@ -178,6 +216,9 @@ final class ThreeNodes implements AutoCloseable {
             if (process != null) {
                 process.destroyForcibly().onExit().join();
             }
+        }
+        if (network != null) {
+            network.close();
         }
         http.close();
     }

@@ -42,6 +42,7 @@ class BackupRestoreTest {
         TransactionId aborted;
         TransactionId active;
         TransactionId later;
+        long lostToken;
         try (RunningNode node = RunningNode.start(directory.resolve("lost"))) {
             committed = node.newId();
             aborted = node.newId();
@@ -49,7 +50,9 @@ class BackupRestoreTest {
             assertThat(commit(node, committed).status()).isEqualTo(200);
             assertThat(node.post(path(aborted) + "/abort", "{}").status()).isEqualTo(200);
             active = new TransactionId(node.post("/v1/transactions", "{}").text("transaction"));
+            assertThat(takeLock(node, "before").status()).isEqualTo(200);
             download(node, backup);
+            lostToken = takeLock(node, "after").json().path("token").asLong();
             assertThat(commit(node, active).status()).isEqualTo(200);
             assertThat(commit(node, later).status()).isEqualTo(200);
         }
@@ -64,6 +67,13 @@ class BackupRestoreTest {
         };
         try (RunningNode node = RunningNode.start(restored, arguments)) {
             showsWhatIsKnown(node, committed, aborted, active, later);
+            assertThat(Awaitility.await()
+                            .until(() -> takeLock(node, "after"), lock -> lock.status() == 200)
+                            .json()
+                            .path("token")
+                            .asLong())
+                    .isGreaterThan(lostToken)
+                    .isLessThan(1L << 53);
             TransactionId fresh = node.newId();
             assertThat(commit(node, fresh).status()).isEqualTo(200);
             committed = fresh;
@@ -95,6 +105,7 @@ class BackupRestoreTest {
             assertThat(node.get("/actuator/health/readiness").status()).isEqualTo(503);
             Answer begun = node.post("/v1/transactions", "{}");
             assertThat(begun.status()).isEqualTo(503);
+            assertThat(takeLock(node, "new").text("detail")).contains("restored from a backup");
             assertThat(begun.text("detail"))
                     .contains("restored from a backup", lostUntil.toString().substring(0, 19));
             Answer lease = node.put("/v1/participants/bank/instances/i", "{\"url\":\"" + ClosedPort.URL + "\"}");
@@ -160,6 +171,10 @@ class BackupRestoreTest {
             assertThat(answer.headers().firstValue("Content-Disposition").orElse(""))
                     .matches("attachment; filename=\"concordat-concordat-[0-9T]+Z\\.backup\"");
         }
+    }
+
+    private static Answer takeLock(RunningNode node, String name) {
+        return node.put("/v1/locks/" + name, "{\"holder\":\"job\",\"ttl\":\"500ms\"}");
     }
 
     private static Answer commit(RunningNode node, TransactionId id) {

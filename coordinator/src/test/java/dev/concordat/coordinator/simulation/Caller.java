@@ -2,6 +2,8 @@ package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.coordinator.transaction.LockResult;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.Conclusion;
@@ -134,10 +136,30 @@ final class Caller {
             call(0);
             return;
         }
-        Command begin = new Command.Begin(id, null, Duration.ofMillis(timeout));
+        Command.Begin begin = new Command.Begin(id, null, Duration.ofMillis(timeout));
+        if (world.locks) {
+            lock(begin);
+            return;
+        }
         ask((node, reply) -> node.apply(begin, reply), result -> {
             if (result.value() instanceof Reply.Accepted) {
                 call(0);
+            }
+        });
+    }
+
+    /** Begins the transaction by acquiring its locks, and aborts it if they stay held. */
+    private void lock(Command.Begin begin) {
+        LockOperation.Acquire acquire = new LockOperation.AcquireForTransaction(
+                begin,
+                world.oneIn(2) ? TimedLockUser.NAMES : List.of(TimedLockUser.NAMES.get(account)),
+                Duration.ofMillis(world.between(0, 2_500)));
+        ask((node, reply) -> node.acquire(acquire, reply), result -> {
+            works = result.value() instanceof Reply.OfLocks reply && reply.result() instanceof LockResult.Granted;
+            if (works) {
+                call(0);
+            } else if (result.isAnswered()) {
+                endByRequest();
             }
         });
     }

@@ -12,6 +12,10 @@ import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.Lock;
+import dev.concordat.coordinator.transaction.LockChecks;
+import dev.concordat.coordinator.transaction.LockHolder;
+import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.ModelParticipants;
 import dev.concordat.coordinator.transaction.ModelParticipants.Real;
 import dev.concordat.coordinator.transaction.Oracle;
@@ -26,6 +30,7 @@ import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.Decision;
+import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.Outcome;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionId;
@@ -74,6 +79,8 @@ final class Checks {
     private boolean draining;
     private final Set<BranchKey> everLost = new LinkedHashSet<>();
     private final Views views = new Views();
+    private final LockChecks locks = new LockChecks();
+    private final Map<LockName, Lock> lastWriters = new TreeMap<>();
     private final Ledger ledger;
     private final Pace pace = new Pace();
     /**
@@ -116,7 +123,11 @@ final class Checks {
         TransactionId about = command instanceof Command.OfTransaction of ? of.id() : null;
         suspect = about;
         world.tell(about, () -> "applied " + command + " -> " + step.reply());
-        steps.checkTouched(before, command, step);
+        steps.checkTouched(before, asTransactionCommand(command, step), step);
+        if (world.locks) {
+            locks.check(before, command, step);
+            before.locks().locks().forEach(lock -> writesAreVisibleToTheNextHolder(lock, step.state()));
+        }
         if (command instanceof Command.InquireExpired inquiry && step.reply() instanceof Reply.Answered answered) {
             oracle.answered(inquiry.id(), inquiry.branch(), answered.outcome());
         } else if (command instanceof Command.OfTransaction of) {
@@ -153,6 +164,48 @@ final class Checks {
     /** Records a new attempt, after which the transaction may be committed after all. */
     void asksAgain(TransactionId id) {
         promisedUndecided.remove(id);
+    }
+
+    /** Returns the command whose effect on its transaction a request for locks has: a begin, or an abort if overdue. */
+    private static Command asTransactionCommand(Command command, Transition step) {
+        if (command instanceof Command.Locking locking
+                && locking.operation() instanceof LockOperation.AcquireForTransaction acquire) {
+            return step.reply() instanceof Reply.Rejected
+                    ? new Command.AbortIfExpired(acquire.begin().id())
+                    : acquire.begin();
+        }
+        return command;
+    }
+
+    private void writesAreVisibleToTheNextHolder(Lock lock, CoordinatorState after) {
+        Lock next = after.locks().find(lock.name());
+        if (lock.holder() instanceof LockHolder.Transaction holder
+                && next != null
+                && !next.equals(lock)
+                && after.table().find(holder.id()) instanceof Decided decided
+                && decided.decision() == Decision.COMMIT) {
+            world.saw(CoverageGoal.LOCK_PASSED_ON_BY_A_COMMIT);
+            require(
+                    holder.id(),
+                    decided.isResolvedByOperator()
+                            || decided.branches().all().stream()
+                                    .noneMatch(branch -> real.real(holder.id(), branch.id()) == Real.PREPARED),
+                    () -> "S26: passed on while a write of its holder is not visible: " + lock);
+        }
+    }
+
+    /** Writes to a resource that rejects lower tokens. Two holders with one token would both get through. */
+    void writes(Lock lock) {
+        Lock last = lastWriters.get(lock.name());
+        if (last != null && lock.token() < last.token()) {
+            world.saw(CoverageGoal.LATE_WRITE_FENCED);
+            return;
+        }
+        require(
+                last == null
+                        || (lock.token() > last.token() && !lock.acquiredAt().isBefore(last.acquiredAt())),
+                () -> "S26: an earlier holder writes after " + last + ": " + lock);
+        lastWriters.put(lock.name(), lock);
     }
 
     private void undecidedStays(TransactionId id) {

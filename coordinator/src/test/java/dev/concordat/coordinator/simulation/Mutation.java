@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.simulation;
 
 import dev.concordat.coordinator.transaction.Core;
+import dev.concordat.coordinator.transaction.LockMutant;
 import dev.concordat.coordinator.transaction.Mutant;
 import org.jspecify.annotations.Nullable;
 
@@ -89,16 +90,22 @@ enum Mutation {
     DELIVERS_BEFORE_THE_DECISION("R1", Mutant.DELIVERS_BEFORE_THE_DECISION),
     SENDS_NOBODY_THE_ABORT("S7", Mutant.SENDS_NOBODY_THE_ABORT),
     LOSES_A_DEADLINE("S18", Mutant.LOSES_A_DEADLINE),
-    RESTARTS_WITHOUT_THE_HORIZON("S18", Mutant.RESTARTS_WITHOUT_THE_HORIZON);
+    RESTARTS_WITHOUT_THE_HORIZON("S18", Mutant.RESTARTS_WITHOUT_THE_HORIZON),
+    RELEASES_LOCKS_AT_THE_DECISION("R11", LockMutant.RELEASES_LOCKS_AT_THE_DECISION),
+    RESTARTS_TOKENS_WHEN_IDLE("R12", LockMutant.RESTARTS_TOKENS_WHEN_IDLE),
+    RELEASES_WITH_ANY_TOKEN("S26", LockMutant.RELEASES_WITH_ANY_TOKEN),
+    LETS_A_NEW_REQUEST_PASS_THE_QUEUE("R13", LockMutant.LETS_A_NEW_REQUEST_PASS_THE_QUEUE);
 
     private final String noticedBy;
-    private final @Nullable Mutant core;
+
+    @SuppressWarnings("ImmutableEnumChecker") // always an enum constant
+    private final @Nullable Core core;
 
     Mutation(String noticedBy) {
         this(noticedBy, null);
     }
 
-    Mutation(String noticedBy, @Nullable Mutant core) {
+    Mutation(String noticedBy, @Nullable Core core) {
         this.noticedBy = noticedBy;
         this.core = core;
     }

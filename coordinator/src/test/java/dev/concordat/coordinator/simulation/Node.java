@@ -23,6 +23,8 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Delivery;
 import dev.concordat.coordinator.transaction.Instance;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.coordinator.transaction.LockRules;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.web.problem.Problem;
 import dev.concordat.protocol.AbortReason;
@@ -474,6 +476,31 @@ final class Node implements InstantSource, SteppedCoordinator.Schedule {
             return;
         }
         life.coordinator.ask(command, to(ServedAnswer::of, reply));
+    }
+
+    /** Acquires locks as {@code LockService} does, by events. */
+    void acquire(LockOperation.Acquire acquire, Consumer<Answer<Reply>> reply) {
+        long request = world.random.nextLong();
+        long end = world.agenda.now() + acquire.maxWait().toMillis();
+        SteppedCoordinator.Answer<Reply> answer = to(ServedAnswer::of, reply);
+        life.coordinator.ask(
+                new Command.Locking(request, acquire),
+                new SteppedCoordinator.Answer<>(applied -> awaitLocks(request, acquire, end, answer), answer.failed()));
+    }
+
+    private void awaitLocks(
+            long request, LockOperation.Acquire acquire, long end, SteppedCoordinator.Answer<Reply> answer) {
+        Runnable again = () -> awaitLocks(request, acquire, end, answer);
+        if (!life.log.applied().locks().isWaiting(request)) {
+            answer.then().accept(LockRules.standing(life.log.applied(), request, acquire));
+        } else if (world.agenda.now() < end) {
+            world.saw(CoverageGoal.LOCK_AWAITED);
+            after(50, again);
+        } else {
+            life.coordinator.ask(
+                    new Command.Locking(request, new LockOperation.StopWaiting()),
+                    new SteppedCoordinator.Answer<>(stopped -> again.run(), answer.failed()));
+        }
     }
 
     void find(TransactionId id, Consumer<Answer<Reply>> reply) {

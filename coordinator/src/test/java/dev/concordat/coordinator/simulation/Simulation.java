@@ -206,6 +206,10 @@ final class Simulation {
                 world.agenda.after(at + world.between(1, 6_000), caller::lookFromElsewhere);
             }
         }
+        for (int i = 0; world.locks && i < 2; i++) {
+            TimedLockUser user = new TimedLockUser(world, "user" + i + "-");
+            world.agenda.after(world.between(100, BUSY / 2), () -> user.acquire(3));
+        }
         int faults = (int) world.between(0, 7);
         for (int i = 0; i < faults; i++) {
             world.agenda.after(world.between(200, STORM - 500), this::strike);
@@ -237,6 +241,9 @@ final class Simulation {
     }
 
     private Caller.Kind kind() {
+        if (world.locks && !world.oneIn(4)) {
+            return Caller.Kind.BEGUN;
+        }
         if (world.holds && world.oneIn(2)) {
             return world.oneIn(3) ? Caller.Kind.HELD_BEGUN : Caller.Kind.HELD;
         }

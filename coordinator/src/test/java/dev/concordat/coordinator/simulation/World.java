@@ -1,5 +1,6 @@
 package dev.concordat.coordinator.simulation;
 
+import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.ClusterNodes;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Core;
@@ -54,6 +55,9 @@ final class World {
     /** Whether, in this seed, the callers share one process that groups its commits. */
     final boolean groups;
 
+    /** Whether this seed has locks, as three in 64 do. */
+    final boolean locks;
+
     /** Accounts per database: few cause contention, and more let commits coincide. */
     final int accounts;
 
@@ -72,20 +76,23 @@ final class World {
         this.trace = new Trace(agenda, inWords);
         this.checks = new Checks(this);
         this.network = new Network(this);
-        this.first = Math.floorMod(seed, 4) == 1 ? CoordinatorState.empty() : atNewestLevel();
+        this.locks = Math.floorMod(seed, 4) == 0 && Math.floorMod(seed, 64) > 48;
+        this.first = Math.floorMod(seed, 4) == 1
+                ? CoordinatorState.empty()
+                : atLevel(locks ? FeatureLevels.neededByLocks() : LEVEL);
         this.core = Mutation.coreOf(mutation);
         this.raft = new Raft(this);
         this.polling = seed < 0 ? new Polling(this) : null;
     }
 
-    private static CoordinatorState atNewestLevel() {
+    private static CoordinatorState atLevel(int level) {
         CoordinatorState empty = CoordinatorState.empty();
         return CoordinatorState.restore(
                 empty.policy(),
                 empty.now(),
                 empty.horizon(),
                 empty.table().lostUntil(),
-                ClusterNodes.of(LEVEL, List.of()),
+                ClusterNodes.of(level, List.of()),
                 List.of(),
                 List.of(),
                 List.of(),

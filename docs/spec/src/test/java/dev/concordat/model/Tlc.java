@@ -26,12 +26,19 @@ final class Tlc {
      * @param counts whether to count how often each action is taken
      */
     static SearchResult check(Configuration configuration, boolean counts) throws IOException, InterruptedException {
-        Path directory = RUNS.resolve(configuration.name()).toAbsolutePath();
+        String output = run(configuration.name(), MODULE, configuration.text(), configuration.isShort(), counts);
+        return SearchResult.of(output, only(configuration));
+    }
+
+    /** Runs a module with the text of a configuration, and returns TLC's output. */
+    static String run(String name, String module, String configuration, boolean isShort, boolean counts)
+            throws IOException, InterruptedException {
+        Path directory = RUNS.resolve(name).toAbsolutePath();
         Files.createDirectories(directory);
-        Files.copy(SPEC.resolve(MODULE), directory.resolve(MODULE), StandardCopyOption.REPLACE_EXISTING);
-        Files.writeString(directory.resolve("Concordat.cfg"), configuration.text());
+        Files.copy(SPEC.resolve(module), directory.resolve(module), StandardCopyOption.REPLACE_EXISTING);
+        Files.writeString(directory.resolve(configurationOf(module)), configuration);
         Path output = directory.resolve("output.txt");
-        Process process = new ProcessBuilder(command(configuration, counts))
+        Process process = new ProcessBuilder(command(module, isShort, counts))
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
@@ -43,10 +50,14 @@ final class Tlc {
         } finally {
             process.destroyForcibly();
         }
-        return SearchResult.of(Files.readString(output), only(configuration));
+        return Files.readString(output);
     }
 
-    private static List<String> command(Configuration configuration, boolean counts) {
+    private static String configurationOf(String module) {
+        return module.replace(".tla", ".cfg");
+    }
+
+    private static List<String> command(String module, boolean isShort, boolean counts) {
         // Low priority, because tests of other modules run concurrently and have timeouts.
         List<String> command = new ArrayList<>(List.of(
                 "nice",
@@ -56,7 +67,7 @@ final class Tlc {
                 // Class loading dominates the time of most runs.
                 "-XX:+AutoCreateSharedArchive",
                 "-XX:SharedArchiveFile=" + RUNS.resolve("tlc.jsa").toAbsolutePath()));
-        if (configuration.isShort()) {
+        if (isShort) {
             command.add("-XX:TieredStopAtLevel=1");
         }
         command.addAll(List.of("-cp", jar(), TLC.class.getName(), "-workers", "1", "-fp", "0", "-metadir", "states"));
@@ -65,7 +76,7 @@ final class Tlc {
         if (counts) {
             command.addAll(List.of("-coverage", "60"));
         }
-        command.addAll(List.of("-cleanup", "-config", "Concordat.cfg", MODULE));
+        command.addAll(List.of("-cleanup", "-config", configurationOf(module), module));
         return command;
     }
 

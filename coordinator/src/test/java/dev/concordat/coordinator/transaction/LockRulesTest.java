@@ -1,0 +1,133 @@
+package dev.concordat.coordinator.transaction;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.concordat.coordinator.transaction.LockResult.Limit;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** The cases of locks that need an exact order of commands, or an exact time. */
+class LockRulesTest {
+
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+    private static final LockName A = new LockName("a");
+    private static final LockName B = new LockName("b");
+    private static final LockName C = new LockName("c");
+
+    private final Machine machine = new Machine();
+    private long requests;
+
+    @Test
+    void aFreeLockIsReservedForAnEarlierWaiterAndTheEdgesLeadToTheHolder() {
+        lock(1, A);
+        assertThat(lock(2, A, B)).isInstanceOf(LockResult.Queued.class);
+        assertThat(lock(3, B)).isInstanceOf(LockResult.Queued.class);
+
+        assertThat(machine.state().locks().waits())
+                .extracting(LockWait::waiter, LockWait::lock, LockWait::holder)
+                .containsExactly(tuple(id(2), A, id(1)), tuple(id(3), A, id(1)));
+        machine.apply(new Command.Locking(2, new LockOperation.StopWaiting()));
+        assertThat(machine.state().locks().isHolder(id(3))).isTrue();
+    }
+
+    @Test
+    void aHolderPassesTheWaitersThatItBlocksEvenIndirectly() {
+        lock(1, A);
+        lock(2, A, B);
+        lock(3, B, C);
+
+        assertThat(lock(1, C)).isInstanceOf(LockResult.Granted.class);
+    }
+
+    @Test
+    void aRepeatedRequestIsGrantedInThePlaceOfTheFirst() {
+        lock(1, A);
+        lock(2, A);
+        lock(3, A);
+        lock(2, A);
+
+        machine.apply(new Command.DecideCommit(id(1), List.of()));
+
+        assertThat(machine.state().locks().waiters())
+                .extracting(LockWaiter::holder)
+                .containsExactly(new LockHolder.Transaction(id(3)));
+    }
+
+    @Test
+    void theTtlStartsAtTheGrant() {
+        take(A, "first", Duration.ofSeconds(50));
+        take(A, "second", Duration.ofSeconds(5));
+
+        machine.wait(Duration.ofSeconds(50));
+
+        assertThat(machine.state().locks().locks())
+                .extracting(Lock::expiresAt)
+                .containsExactly(Given.START.plus(Duration.ofSeconds(55)));
+    }
+
+    @Test
+    void aRequestThatArrivesAfterItsCancellationAcquiresNothing() {
+        machine.apply(new Command.Locking(1, new LockOperation.StopWaiting()));
+
+        assertThat(take(A, "late", MINUTE)).isInstanceOf(LockResult.Held.class);
+        assertThat(machine.state().locks().isIdle()).isTrue();
+    }
+
+    @Test
+    void requestsBeyondALimitAreRefusedAndHoldersStillRenew() {
+        IntStream.range(0, Limit.LOCKS.maximum()).forEach(i -> take(new LockName("n" + i), "holder", MINUTE));
+        assertThat(take(A, "holder", MINUTE)).isEqualTo(new LockResult.LimitReached(Limit.LOCKS));
+
+        int perLock = Limit.WAITERS_OF_LOCK.maximum();
+        IntStream.range(0, perLock).forEach(i -> take(new LockName("n0"), "waiter" + i, MINUTE));
+        assertThat(take(new LockName("n0"), "last", MINUTE))
+                .isEqualTo(new LockResult.LimitReached(Limit.WAITERS_OF_LOCK));
+
+        IntStream.range(perLock, Limit.WAITERS.maximum()).forEach(i -> take(new LockName("n" + i), "waiter", MINUTE));
+        assertThat(take(new LockName("n1"), "last", MINUTE)).isEqualTo(new LockResult.LimitReached(Limit.WAITERS));
+        assertThat(take(new LockName("n0"), "holder", MINUTE)).isInstanceOf(LockResult.Granted.class);
+    }
+
+    @Test
+    void aRestoreKeepsOnlyTheLocksOfDecidedTransactions() {
+        lock(1, A);
+        machine.apply(new Command.DecideCommit(id(1), List.of(Given.prepared("1"))));
+        lock(2, B);
+        take(C, "timed", MINUTE);
+        lock(3, A);
+
+        LockTable restored =
+                machine.state().restoredFromBackup(Given.START.plus(MINUTE)).locks();
+
+        assertThat(restored.locks()).extracting(Lock::name).containsExactly(A);
+        assertThat(restored.waiters()).isEmpty();
+    }
+
+    @Test
+    void tokensStayBelowTwoToTheFiftyThirdAfterAnyRestore() {
+        assertThat(LockCounters.INITIAL.next(new LogTime(Long.MAX_VALUE)).lastToken())
+                .isBetween(1L << 52, (1L << 53) - (1L << 45));
+    }
+
+    private static TransactionId id(int number) {
+        return Given.id(Given.START.millis(), number);
+    }
+
+    private LockResult lock(int transaction, LockName... names) {
+        return apply(new LockOperation.AcquireForTransaction(
+                new Command.Begin(id(transaction), null, MINUTE), List.of(names), MINUTE));
+    }
+
+    private LockResult take(LockName name, String holder, Duration ttl) {
+        return apply(new LockOperation.AcquireTimed(name, new LockHolder.Timed(holder, Header.NO_NAME), ttl, MINUTE));
+    }
+
+    private LockResult apply(LockOperation operation) {
+        return ((Reply.OfLocks) machine.apply(new Command.Locking(++requests, operation))).result();
+    }
+}
