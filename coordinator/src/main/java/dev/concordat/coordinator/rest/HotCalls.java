@@ -2,16 +2,24 @@ package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.HotCall;
+import dev.concordat.coordinator.web.request.NoContent;
 import dev.concordat.protocol.CommitRequest;
 import dev.concordat.protocol.CommitsRequest;
 import dev.concordat.protocol.OutcomesRequest;
 import dev.concordat.protocol.PollRequest;
+import dev.concordat.protocol.TimedLockRequest;
+import dev.concordat.protocol.TransactionLocksRequest;
+import java.util.List;
+import java.util.regex.Pattern;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.http.HttpMethod;
 
 /** Declares the most frequent requests: those sent for each transaction, or by each service every few seconds. */
 @Configuration(proxyBeanMethods = false)
 class HotCalls {
+
+    private static final List<Role> LOCKING = List.of(Role.CLIENT, Role.PARTICIPANT);
 
     @Bean
     HotCall<CommitRequest> commitOften(TransactionController transactions) {
@@ -22,6 +30,36 @@ class HotCalls {
     HotCall<CommitsRequest> commitsOften(CommitsController commits) {
         return new HotCall<>(
                 "/v1/commits", Role.CLIENT, CommitsRequest.class, (id, body, http) -> commits.commits(body, http));
+    }
+
+    @Bean
+    HotCall<TransactionLocksRequest> transactionLocksOften(LockController locks) {
+        return new HotCall<>(
+                HttpMethod.PUT,
+                "/v1/transactions/{id}/locks",
+                null,
+                LOCKING,
+                TransactionLocksRequest.class,
+                locks::acquireForTransaction);
+    }
+
+    @Bean
+    HotCall<TimedLockRequest> lockOften(LockController locks) {
+        return new HotCall<>(HttpMethod.PUT, "/v1/locks/{name}", null, LOCKING, TimedLockRequest.class, locks::acquire);
+    }
+
+    @Bean
+    HotCall<NoContent> unlockOften(LockController locks) {
+        return new HotCall<>(
+                HttpMethod.DELETE,
+                "/v1/locks/{name}",
+                Pattern.compile("token=[0-9]+"),
+                LOCKING,
+                NoContent.class,
+                (name, none, http) -> {
+                    locks.release(name, http.getParameter("token"), http);
+                    return none;
+                });
     }
 
     @Bean

@@ -32,6 +32,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.http.HttpStatus;
 import org.springframework.web.bind.annotation.DeleteMapping;
@@ -48,6 +49,7 @@ import org.springframework.web.bind.annotation.RestController;
 @Tag(name = "Locks")
 final class LockController {
 
+    private static final Pattern TOKEN = Pattern.compile("[0-9]{1,18}");
     private static final int DEFAULT_PAGE = 50;
     private static final int MAX_PAGE = 500;
 
@@ -184,7 +186,7 @@ final class LockController {
     }
 
     private static long token(String text) {
-        if (!text.matches("[0-9]{1,18}")) {
+        if (!TOKEN.matcher(text).matches()) {
             throw new IllegalArgumentException("send the token that the acquisition returned");
         }
         return Long.parseLong(text);

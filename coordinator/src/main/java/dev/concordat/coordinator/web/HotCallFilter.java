@@ -1,10 +1,12 @@
 package dev.concordat.coordinator.web;
 
+import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.web.auth.Callers;
 import dev.concordat.coordinator.web.problem.ProblemAdvice;
 import dev.concordat.coordinator.web.problem.ProblemException;
 import dev.concordat.coordinator.web.problem.ProblemWriter;
 import dev.concordat.coordinator.web.request.FilterOrder;
+import dev.concordat.coordinator.web.request.NoContent;
 import dev.concordat.coordinator.web.request.ReadRequest;
 import dev.concordat.coordinator.web.request.StrictJson;
 import jakarta.servlet.FilterChain;
@@ -57,8 +59,10 @@ final class HotCallFilter extends OncePerRequestFilter {
             throws ServletException, IOException {
         if (request instanceof ReadRequest read && isUsual(read)) {
             for (HotCall<?> call : calls) {
-                @Nullable String id = call.idIn(request.getRequestURI());
-                if (id != null && Callers.of(request).hasAny(call.role()) && answer(call, id, read, response)) {
+                @Nullable String id = call.hasFormOf(read) ? call.idIn(request.getRequestURI()) : null;
+                if (id != null
+                        && Callers.of(request).hasAny(call.roles().toArray(Role[]::new))
+                        && answer(call, id, read, response)) {
                     return;
                 }
             }
@@ -67,11 +71,7 @@ final class HotCallFilter extends OncePerRequestFilter {
     }
 
     private static boolean isUsual(ReadRequest request) {
-        return request.getMethod().equals("POST")
-                && request.getQueryString() == null
-                && request.body().length > 0
-                && MediaType.APPLICATION_JSON_VALUE.equals(request.getContentType())
-                && USUAL_ACCEPT.contains(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)));
+        return USUAL_ACCEPT.contains(Collections.list(request.getHeaders(HttpHeaders.ACCEPT)));
     }
 
     /**
@@ -83,7 +83,9 @@ final class HotCallFilter extends OncePerRequestFilter {
             throws IOException {
         B body;
         try {
-            body = json.read(call.body(), request.body());
+            body = call.body() == NoContent.class
+                    ? call.body().cast(new NoContent())
+                    : json.read(call.body(), request.body());
         } catch (ProblemException refused) {
             return false;
         }
@@ -91,7 +93,12 @@ final class HotCallFilter extends OncePerRequestFilter {
                 .ifPresent(observed -> observed.setPathPattern(call.path()));
         byte[] view;
         try {
-            view = mapper.writeValueAsBytes(call.answer().to(id, body, request));
+            Object result = call.answer().to(id, body, request);
+            if (result instanceof NoContent) {
+                response.setStatus(HttpServletResponse.SC_NO_CONTENT);
+                return true;
+            }
+            view = mapper.writeValueAsBytes(result);
         } catch (RuntimeException failure) {
             problems.write(ProblemAdvice.problemOf(failure), request, response);
             return true;

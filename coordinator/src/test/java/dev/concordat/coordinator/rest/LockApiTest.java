@@ -241,6 +241,17 @@ class LockApiTest {
     }
 
     @Test
+    void usualRequestsBypassSpringMvcAndOthersReachTheSameLock() {
+        int before = node.handledByControllers();
+        long token = token(take("hot%3A1", "one", "1m", "0s"));
+        assertThat(release("shop", "hot:1", token + 1).slug()).isEqualTo("lock-held");
+        assertThat(node.handledByControllers()).isLessThanOrEqualTo(before + 1);
+
+        assertThat(token(take("%68ot:1", "one", "1m", "0s"))).isEqualTo(token);
+        assertThat(release("shop", "%68ot:1", token).status()).isEqualTo(204);
+    }
+
+    @Test
     void locksAreListedInPages() {
         lock("shop", node.newId(), "\"names\":[\"zz1\",\"zz2\",\"zz3\"]");
 
