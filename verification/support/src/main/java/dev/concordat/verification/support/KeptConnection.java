@@ -37,8 +37,13 @@ public final class KeptConnection implements AutoCloseable {
     }
 
     public int post(String path, String type, String body) throws IOException {
+        return send("POST", path, type, body);
+    }
+
+    /** Sends a request with any method, and returns the status. */
+    public int send(String method, String path, String type, String body) throws IOException {
         Socket open = open();
-        String request = "POST " + path + " HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\nContent-Type: " + type
+        String request = method + " " + path + " HTTP/1.1\r\nHost: 127.0.0.1:" + port + "\r\nContent-Type: " + type
                 + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
         try {
             open.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
