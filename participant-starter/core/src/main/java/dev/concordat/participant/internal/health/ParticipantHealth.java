@@ -79,7 +79,9 @@ public final class ParticipantHealth {
         try {
             Vitals vitals = arrivals.admission().examined(member);
             vitals.findings().stream().map(Diagnosis::problem).forEach(findings::add);
-            details.put("maxPreparedTransactions", vitals.slots());
+            if (vitals.slots() != Vitals.UNLIMITED) {
+                details.put("maxPreparedTransactions", vitals.slots());
+            }
             details.put("prepared", vitals.prepared().size());
             details.put("oldestInDoubtSeconds", vitals.oldestSeconds());
             List<String> unfinishable =

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.datasource;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.ParticipatingDatabase;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import dev.concordat.participant.internal.jdbc.fence.FenceSchema;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
@@ -149,7 +150,7 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
                     String.valueOf(e.getMessage()),
                     "Have a privileged user run this once in the database of this DataSource:\n\n" + e.remedySql()
                             + "\nor grant that role CREATE on the schema. To create the table in your own migrations,"
-                            + " use " + e.flywayLocation() + " (Flyway) or"
+                            + " use " + FenceTable.FLYWAY_LOCATION + " (Flyway) or"
                             + " db/participant-liquibase/concordat-fence.xml (Liquibase), and set"
                             + " concordat.participant.initialize-schema=never.")));
         }

@@ -13,6 +13,9 @@ public interface Dialect {
     /** Returns the supported products and versions, for messages. */
     String products();
 
+    /** Returns the class path location of the Flyway migration that creates the fence in this product. */
+    String flywayLocation();
+
     /** Whether the connection belongs to one of this dialect's drivers. Sends nothing. */
     boolean isDriverOf(Connection connection) throws SQLException;
 

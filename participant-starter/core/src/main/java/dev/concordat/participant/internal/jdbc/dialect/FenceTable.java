@@ -18,6 +18,9 @@ public record FenceTable(String name) {
     /** Name of the table, without its schema. */
     public static final String NAME = "concordat_fence";
 
+    /** The Flyway location that applications configure; see {@link Dialect#flywayLocation}. */
+    public static final String FLYWAY_LOCATION = "classpath:db/participant-flyway";
+
     /** Returns the insert of the work row, which violates the key if a tombstone or another work row exists. */
     public String insertWork(Gid.Owner owner, BranchKey key) {
         return insert(owner, key, "work");

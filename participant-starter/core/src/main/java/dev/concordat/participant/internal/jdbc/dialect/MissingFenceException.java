@@ -8,24 +8,17 @@ public final class MissingFenceException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final String remedySql;
-    private final String flywayLocation;
 
-    public MissingFenceException(String role, String remedySql, String flywayLocation, SQLException cause) {
+    public MissingFenceException(String role, String remedySql, SQLException cause) {
         super(
                 "the table " + FenceTable.NAME + " is missing, and the role " + role + " cannot create it: "
                         + cause.getMessage(),
                 cause);
         this.remedySql = remedySql;
-        this.flywayLocation = flywayLocation;
     }
 
     /** Returns the SQL that a privileged user must run once in this database. */
     public String remedySql() {
         return remedySql;
-    }
-
-    /** Returns the location of the Flyway migration for this product. */
-    public String flywayLocation() {
-        return flywayLocation;
     }
 }

@@ -111,7 +111,7 @@ final class MySqlChecks implements DatabaseChecks {
         return new Diagnosis(
                 "the table " + FenceTable.NAME + " is missing or cannot be read, or " + MySqlDatabase.IDENTITY + " is",
                 "Set concordat.participant.initialize-schema=always, or create the tables in your own migrations with "
-                        + MySqlFenceSchema.FLYWAY_LOCATION
+                        + FenceTable.FLYWAY_LOCATION
                         + " (Flyway) or db/participant-liquibase/concordat-fence.xml (Liquibase). If they exist, run: "
                         + MySqlFenceSchema.grants(user(database.jdbc())).replace('\n', ' '));
     }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -20,6 +21,11 @@ public final class MySqlDialect implements Dialect {
     @Override
     public String products() {
         return "MySQL 8.4 or later, MariaDB 10.11 or later";
+    }
+
+    @Override
+    public String flywayLocation() {
+        return FenceTable.FLYWAY_LOCATION + "-mysql";
     }
 
     @Override

@@ -14,8 +14,6 @@ import org.springframework.core.io.ClassPathResource;
 /** Creates the fence table and the database's id. Each statement is idempotent, so instances need no lock. */
 final class MySqlFenceSchema {
 
-    static final String FLYWAY_LOCATION = "classpath:db/participant-flyway-mysql";
-
     /** Returns the id if both tables can be read. */
     static final String PRESENT =
             "select id, (select 1 from " + FenceTable.NAME + " where false) from " + MySqlDatabase.IDENTITY;
@@ -26,7 +24,7 @@ final class MySqlFenceSchema {
 
     /** Returns whether anything was missing. */
     static boolean ensure(Connection connection) throws SQLException {
-        if (isPresent(connection)) {
+        if (isListed(connection) && isPresent(connection)) {
             return false;
         }
         try {
@@ -44,6 +42,16 @@ final class MySqlFenceSchema {
                 throw missing(connection, e);
             }
             throw e;
+        }
+    }
+
+    /** Avoids a failing query before the first start, which the MariaDB driver would log as a warning. */
+    static boolean isListed(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery(
+                        "select 1 from information_schema.tables where table_schema = database() and table_name = '"
+                                + MySqlDatabase.IDENTITY + "'")) {
+            return row.next();
         }
     }
 
@@ -65,7 +73,7 @@ final class MySqlFenceSchema {
             row.next();
             String remedy = "use " + MySqlDatabase.quoted(row.getString(2)) + ";\n" + sql().strip() + "\n"
                     + grants(row.getString(1));
-            return new MissingFenceException(row.getString(1), remedy, FLYWAY_LOCATION, cause);
+            return new MissingFenceException(row.getString(1), remedy, cause);
         }
     }
 

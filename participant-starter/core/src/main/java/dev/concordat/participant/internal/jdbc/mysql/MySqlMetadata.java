@@ -99,21 +99,25 @@ final class MySqlMetadata {
 
     /** {@code opens} is true if the query opens a transaction, which would prevent XA START. */
     private static Known identify(Connection connection, Login login, boolean opens) throws SQLException {
-        String id = "started " + Long.toHexString(login.server());
-        try (Statement statement = connection.createStatement()) {
-            try (ResultSet row = statement.executeQuery("select id from " + MySqlDatabase.IDENTITY)) {
-                id = row.next() ? row.getString(1) : id;
-            } catch (SQLException e) {
-                if (!MySqlErrors.isTableUnavailable(e)) {
-                    throw e;
-                }
-            }
-            if (opens) {
-                statement.execute("rollback");
-            }
+        String id = (MySqlFenceSchema.isListed(connection) ? storedId(connection) : Optional.<String>empty())
+                .orElse("started " + Long.toHexString(login.server()));
+        if (opens) {
+            MySqlDatabase.execute(connection, "rollback");
         }
         CRC32 schema = new CRC32();
         schema.update(login.schema().getBytes(StandardCharsets.UTF_8));
         return new Known(new DatabaseIdentity(id, schema.getValue(), login.server()), login.schema(), login.user());
+    }
+
+    private static Optional<String> storedId(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select id from " + MySqlDatabase.IDENTITY)) {
+            return row.next() ? Optional.of(row.getString(1)) : Optional.empty();
+        } catch (SQLException e) {
+            if (MySqlErrors.isTableUnavailable(e)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 }

@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.jdbc.dialect.DatabaseChecks;
 import dev.concordat.participant.internal.jdbc.dialect.Dialect;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -19,6 +20,11 @@ public final class PostgresDialect implements Dialect {
     @Override
     public String products() {
         return "PostgreSQL " + PostgresChecks.OLDEST_VERSION + " or later";
+    }
+
+    @Override
+    public String flywayLocation() {
+        return FenceTable.FLYWAY_LOCATION;
     }
 
     @Override

@@ -154,7 +154,7 @@ final class PostgresFenceSchema {
             String path = schema.isEmpty() ? "" : "set search_path = " + PrepareRole.quoted(schema) + ";\n";
             String remedy = path + sql().strip() + "\ngrant select, insert, delete on " + FenceTable.NAME + " to "
                     + PrepareRole.quoted(role) + ";\n";
-            throw new MissingFenceException(role, remedy, "classpath:db/participant-flyway", e);
+            throw new MissingFenceException(role, remedy, e);
         }
     }
 
