@@ -712,6 +712,16 @@
         <it.excluded></it.excluded>
       </properties>
     </profile>
+    <!-- mvn -Pmysql -Dtest.mysql=DIR verify: the tests of the MySQL dialect against an installed server; see .ci/mysql. -->
+    <profile>
+      <id>mysql</id>
+      <properties>
+        <skip.unit.tests>true</skip.unit.tests>
+        <spotless.check.skip>true</spotless.check.skip>
+        <it.test>Xa*IT,MySql*IT</it.test>
+        <it.excluded></it.excluded>
+      </properties>
+    </profile>
     <!-- mvn -q -Pbenchmark verify: builds without tests, then runs the benchmarks that -Dit.test names. -->
     <profile>
       <id>benchmark</id>

@@ -25,9 +25,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.springframework.web.client.RestClient;
 
 /**
@@ -439,6 +442,7 @@ class ConversationIT {
 
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
     class AtAnotherInstance {
 
         private RunningNotes other;
@@ -518,7 +522,9 @@ class ConversationIT {
             order("abort");
         }
 
+        /** First, because the other instance caches the URL of a holder that it has reached. */
         @Test
+        @Order(1)
         void unreachableHolderIsReported() throws Exception {
             coordinator.behave(request -> participants(request, instance, ClosedPort.URL + "/concordat"));
             call("/write/a", "1");
