@@ -96,8 +96,8 @@ class InfrastructureIT {
         sessions.save(created);
         TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]);
         for (String call : new String[] {"1", "2"}) {
-            BranchRegistry book = BranchRegistry.ofCall(new BranchId(call), new ParticipantName("app"));
-            BranchScope.Binding binding = new BranchScope(id, book, Duration.ofMinutes(1), System::nanoTime).bind();
+            BranchRegistry registry = BranchRegistry.ofCall(new BranchId(call), new ParticipantName("app"));
+            BranchScope.Binding binding = new BranchScope(id, registry, Duration.ofMinutes(1), System::nanoTime).bind();
             try {
                 S session = requireNonNull(sessions.findById(created.getId()));
                 session.setAttribute("calls", session.getAttributeOrDefault("calls", "") + call);

@@ -59,7 +59,7 @@ class PublicFaceTest {
         transaction.setRollbackOnly("no room");
 
         assertThat(transaction.isRollbackOnly()).isTrue();
-        assertThat(scope.book().rollbackOnly()).contains(new AbortCause("requested", "no room"));
+        assertThat(scope.branches().rollbackOnly()).contains(new AbortCause("requested", "no room"));
     }
 
     @Test

@@ -96,15 +96,15 @@ class SeveralDatabasesIT {
     }
 
     /** Returns the branch list of a global transaction, as names and votes. */
-    private static List<String> inScope(TransactionId transaction, BranchRegistry book, Runnable work) {
+    private static List<String> inScope(TransactionId transaction, BranchRegistry registry, Runnable work) {
         BranchScope.Binding binding =
-                new BranchScope(transaction, book, Duration.ofSeconds(60), System::nanoTime).bind();
+                new BranchScope(transaction, registry, Duration.ofSeconds(60), System::nanoTime).bind();
         try {
             work.run();
         } finally {
             binding.close();
         }
-        return book.report().branches().stream()
+        return registry.report().branches().stream()
                 .map(entry -> entry.branch().value())
                 .toList();
     }
@@ -234,14 +234,14 @@ class SeveralDatabasesIT {
         Database unknown = PostgresServer.shared().createDatabase();
         execute(unknown, "create table note (text text)");
         tenants.isOnTheFly(new DriverManagerDataSource(unknown.url(), unknown.user(), unknown.password()));
-        BranchRegistry book = called("1");
+        BranchRegistry registry = called("1");
         try {
-            assertThatThrownBy(() -> inScope(transaction(), book, () -> shop.write("tenants", "nowhere")))
+            assertThatThrownBy(() -> inScope(transaction(), registry, () -> shop.write("tenants", "nowhere")))
                     .isInstanceOf(BranchRefusedException.class)
                     .hasMessageContaining(unknown.name())
                     .hasMessageContaining("Declare its DataSource as a bean")
                     .hasMessageContaining("excluded-data-sources");
-            assertThat(book.rollbackOnly()).isPresent();
+            assertThat(registry.rollbackOnly()).isPresent();
             assertThat(query(unknown, "select text from note")).isEmpty();
         } finally {
             tenants.isOnTheFly(null);

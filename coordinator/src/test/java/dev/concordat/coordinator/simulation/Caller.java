@@ -72,7 +72,7 @@ final class Caller {
     private final long budget;
     private final int account;
     private final long amount;
-    private final BranchRegistry book;
+    private final BranchRegistry registry;
     private final List<BranchId> given = new ArrayList<>();
     private final List<BranchSpec> enlisted = new ArrayList<>();
     private final Service.@Nullable Instance[] heldAt = new Service.Instance[Network.SERVICES];
@@ -100,7 +100,7 @@ final class Caller {
         this.account = (int) world.between(0, world.accounts);
         this.amount = kind == Kind.READ_ONLY ? 0 : world.between(1, 9);
         this.heldCalls = isHeld() ? 2 * (int) world.between(1, 4) : 0;
-        this.book = BranchRegistry.ofInitiator(SELF, world.is(Mutation.LEAVES_A_LOST_CALL_OUT));
+        this.registry = BranchRegistry.ofInitiator(SELF, world.is(Mutation.LEAVES_A_LOST_CALL_OUT));
     }
 
     private boolean isAlive() {
@@ -181,7 +181,7 @@ final class Caller {
         if (diesAt(CrashPoint.CALLER_BEFORE_CALL)) {
             return;
         }
-        BranchId branch = book.openCall();
+        BranchId branch = registry.openCall();
         given.add(branch);
         Service target = world.services[service];
         Service.Instance instance = target.anyInstance();
@@ -237,7 +237,7 @@ final class Caller {
         if (alive) {
             world.saw(CoverageGoal.CALL_LOST);
             works = false;
-            book.lost(branch, participant, "no answer");
+            registry.lost(branch, participant, "no answer");
             enlist(service, branch, participant, null);
         }
     }
@@ -259,7 +259,7 @@ final class Caller {
                     .filter(entry -> entry.vote() != Vote.REFUSED)
                     .toList());
         }
-        book.answered(branch, header);
+        registry.answered(branch, header);
         header.branches().forEach(entry -> {
             if (!given.contains(entry.branch())) {
                 given.add(entry.branch());
@@ -290,7 +290,7 @@ final class Caller {
         // instance.
         long delta = (service == 0 ? -1 : 1) * (amount + step / Network.SERVICES);
         int row = (account + step / Network.SERVICES) % world.accounts;
-        BranchId branch = book.openCall();
+        BranchId branch = registry.openCall();
         heldSend(service, branch, row, delta, 2_500, answer -> heldAnswered(step, service, branch, answer));
     }
 
@@ -379,7 +379,7 @@ final class Caller {
      * refused.
      */
     private void straggle() {
-        heldSend(0, book.openCall(), account, 0, 2_000, ignored -> {});
+        heldSend(0, registry.openCall(), account, 0, 2_000, ignored -> {});
     }
 
     private void enlist(int service, BranchId branch, ParticipantName participant, @Nullable Vote vote) {
@@ -405,16 +405,16 @@ final class Caller {
             return;
         }
         if (kind == Kind.ABANDONED) {
-            book.setRollbackOnly("requested", "the work failed");
+            registry.setRollbackOnly("requested", "the work failed");
         } else if (world.agenda.now() >= deadline) {
-            book.setRollbackOnly("deadline-passed", "its time was up");
+            registry.setRollbackOnly("deadline-passed", "its time was up");
         }
         if (world.groups) {
             // Aligns the callers' completion times, so that their commits coincide.
             world.agenda.after(
-                    MEETING - world.agenda.now() % MEETING, () -> follow(CompletionPlan.of(book.conclusion())));
+                    MEETING - world.agenda.now() % MEETING, () -> follow(CompletionPlan.of(registry.conclusion())));
         } else {
-            follow(CompletionPlan.of(book.conclusion()));
+            follow(CompletionPlan.of(registry.conclusion()));
         }
     }
 

@@ -171,9 +171,9 @@ final class HeldBranches {
     }
 
     private void refuse(Service.Task task, Consumer<Service.Done> reply) {
-        BranchRegistry book = BranchRegistry.ofCall(task.branch(), service.name);
-        book.voted(book.openLocal(), Vote.REFUSED);
-        reply.accept(new Service.Done(book.report(), 0, null));
+        BranchRegistry registry = BranchRegistry.ofCall(task.branch(), service.name);
+        registry.voted(registry.openLocal(), Vote.REFUSED);
+        reply.accept(new Service.Done(registry.report(), 0, null));
     }
 
     /**

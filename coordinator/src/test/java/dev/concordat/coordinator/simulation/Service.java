@@ -258,7 +258,7 @@ final class Service {
             if (number != STRAY) {
                 world.checks.asked(key, new Ledger.Leg(number, task.account(), task.audits() ? 0 : task.delta()));
             }
-            BranchRegistry book = BranchRegistry.ofCall(task.branch(), name);
+            BranchRegistry registry = BranchRegistry.ofCall(task.branch(), name);
             if (crashesAt(CrashPoint.SERVICE_BEFORE_WORK)) {
                 return;
             }
@@ -267,28 +267,30 @@ final class Service {
                 return;
             }
             purger.received(task);
-            BranchId local = book.openLocal();
+            BranchId local = registry.openLocal();
             if (!database.isUp()) {
-                refuse(book, local, reply);
+                refuse(registry, local, reply);
             } else if (database.fence(key) != null
                     && !world.is(Mutation.WORKS_AGAIN_WHEN_ASKED_AGAIN)
                     && !world.is(Mutation.PREPARES_IN_SPITE_OF_A_TOMBSTONE)) {
                 world.saw(CoverageGoal.LATE_WORK_REFUSED);
-                refuse(book, local, reply);
+                refuse(registry, local, reply);
             } else {
                 long deadline = world.agenda.now() + task.timeout();
-                after(world.between(1, 4), () -> update(task, book, local, database.begin(key), deadline, 4, reply));
+                after(
+                        world.between(1, 4),
+                        () -> update(task, registry, local, database.begin(key), deadline, 4, reply));
             }
         }
 
-        private void refuse(BranchRegistry book, BranchId local, Consumer<Done> reply) {
-            book.voted(local, Vote.REFUSED);
-            reply.accept(new Done(book.report(), 0));
+        private void refuse(BranchRegistry registry, BranchId local, Consumer<Done> reply) {
+            registry.voted(local, Vote.REFUSED);
+            reply.accept(new Done(registry.report(), 0));
         }
 
         private void update(
                 Task task,
-                BranchRegistry book,
+                BranchRegistry registry,
                 BranchId local,
                 Database.Work work,
                 long deadline,
@@ -303,21 +305,21 @@ final class Service {
                 result = database.update(work, task.account(), task.delta());
             }
             if (result == Database.Sql.LOCK_NOT_AVAILABLE && attempts > 0) {
-                after(60, () -> update(task, book, local, work, deadline, attempts - 1, reply));
+                after(60, () -> update(task, registry, local, work, deadline, attempts - 1, reply));
             } else if (result != Database.Sql.DONE) {
                 world.saw(CoverageGoal.LOCK_NOT_GOT);
                 database.rollBack(work);
-                refuse(book, local, reply);
+                refuse(registry, local, reply);
             } else if (task.nested()) {
-                callOn(task, book, () -> end(task, book, local, work, deadline, reply));
+                callOn(task, registry, () -> end(task, registry, local, work, deadline, reply));
             } else {
-                after(world.between(1, 20), () -> end(task, book, local, work, deadline, reply));
+                after(world.between(1, 20), () -> end(task, registry, local, work, deadline, reply));
             }
         }
 
         /** Calls another service from within this branch. */
-        private void callOn(Task task, BranchRegistry book, Runnable then) {
-            BranchId child = book.openCall();
+        private void callOn(Task task, BranchRegistry registry, Runnable then) {
+            BranchId child = registry.openCall();
             Service other = world.services[1 - number];
             Instance target = other.anyInstance();
             Task inner = new Task(task.id(), child, task.account(), -task.delta(), false, false, false, task.timeout());
@@ -333,7 +335,7 @@ final class Service {
                         public void answered(Done answer) {
                             if (up && incarnation == mine) {
                                 world.saw(CoverageGoal.NESTED_BRANCH_VOTED);
-                                book.answered(child, answer.header());
+                                registry.answered(child, answer.header());
                                 then.run();
                             }
                         }
@@ -350,7 +352,7 @@ final class Service {
 
                         private void lost() {
                             if (up && incarnation == mine) {
-                                book.lost(child, other.name, "no answer");
+                                registry.lost(child, other.name, "no answer");
                                 then.run();
                             }
                         }
@@ -359,7 +361,7 @@ final class Service {
 
         private void end(
                 Task task,
-                BranchRegistry book,
+                BranchRegistry registry,
                 BranchId local,
                 Database.Work work,
                 long deadline,
@@ -370,8 +372,8 @@ final class Service {
                 if (voted == Vote.PREPARED && task.audits() && number != STRAY) {
                     world.checks.audits(work.key, number);
                 }
-                book.voted(local, voted);
-                reply.accept(new Done(book.report(), sum));
+                registry.voted(local, voted);
+                reply.accept(new Done(registry.report(), sum));
                 crashesAt(CrashPoint.SERVICE_AFTER_VOTE);
             });
         }

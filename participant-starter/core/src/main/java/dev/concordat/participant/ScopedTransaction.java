@@ -20,16 +20,16 @@ record ScopedTransaction(BranchScope scope) implements GlobalTransaction {
 
     @Override
     public boolean isRollbackOnly() {
-        return scope.book().rollbackOnly().isPresent();
+        return scope.branches().rollbackOnly().isPresent();
     }
 
     @Override
     public void setRollbackOnly(String reason) {
         if (scope.isReadOnly()) {
             // The response to a call that is not enlisted has no vote that could carry the rollback-only flag.
-            scope.book().setFatal(new AbortCause("requested", reason));
+            scope.branches().setFatal(new AbortCause("requested", reason));
         } else {
-            scope.book().setRollbackOnly("requested", reason);
+            scope.branches().setRollbackOnly("requested", reason);
         }
     }
 

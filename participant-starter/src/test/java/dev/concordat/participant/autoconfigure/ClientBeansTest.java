@@ -150,10 +150,10 @@ class ClientBeansTest {
     }
 
     private static void inTransaction(ApplicationContext context, Consumer<ApplicationContext> work) {
-        BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+        BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
         BranchScope.Binding binding = new BranchScope(
                         TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-                        book,
+                        registry,
                         Duration.ofMinutes(5),
                         System::nanoTime)
                 .bind();
@@ -162,8 +162,8 @@ class ClientBeansTest {
         } finally {
             binding.close();
         }
-        book.seal();
-        assertThat(book.rollbackOnly()).isEmpty();
+        registry.seal();
+        assertThat(registry.rollbackOnly()).isEmpty();
     }
 
     private static void get(RestClient client, String url) {

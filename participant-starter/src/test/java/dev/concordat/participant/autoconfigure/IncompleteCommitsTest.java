@@ -50,9 +50,9 @@ class IncompleteCommitsTest {
 
     private static void commit(GlobalTransactionTemplate template) {
         template.execute(GlobalTransactionOptions.DEFAULTS, transaction -> {
-            var book = BranchScope.current().orElseThrow().book();
-            book.voted(book.openLocal(), Vote.PREPARED);
-            book.answered(book.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
+            var registry = BranchScope.current().orElseThrow().branches();
+            registry.voted(registry.openLocal(), Vote.PREPARED);
+            registry.answered(registry.openCall(), BranchesHeader.parse("\"2\";participant=\"hotel\";vote=prepared"));
             return "done";
         });
     }

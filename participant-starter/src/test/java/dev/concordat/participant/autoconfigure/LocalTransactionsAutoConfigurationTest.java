@@ -65,8 +65,8 @@ class LocalTransactionsAutoConfigurationTest {
         try (BranchScope.Binding bound = scope.bind()) {
             new TransactionTemplate(manager).executeWithoutResult(status -> status.setRollbackOnly());
         }
-        scope.book().seal();
-        return scope.book().rollbackOnly().map(AbortCause::reason);
+        scope.branches().seal();
+        return scope.branches().rollbackOnly().map(AbortCause::reason);
     }
 
     @Test

@@ -18,9 +18,12 @@ final class Begun implements AutoCloseable {
 
     static final URI HOTEL = URI.create("http://localhost/rooms");
 
-    final BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+    final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
     final BranchScope scope = new BranchScope(
-            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), book, Duration.ofMinutes(5), System::nanoTime);
+            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
+            registry,
+            Duration.ofMinutes(5),
+            System::nanoTime);
     final OutgoingCalls calls = new OutgoingCalls(new PropagationHosts(List.of("localhost"), List.of()));
     private final BranchScope.Binding binding = scope.bind();
 
@@ -42,14 +45,14 @@ final class Begun implements AutoCloseable {
 
     /** Returns the names of the branches that a commit would list now; empty if the conclusion is not a commit. */
     List<String> committed() {
-        return book.conclusion() instanceof Conclusion.Commit commit
+        return registry.conclusion() instanceof Conclusion.Commit commit
                 ? commit.branches().stream().map(BranchRequest::branch).toList()
                 : List.of();
     }
 
     /** Returns the reason why the transaction is rollback-only. */
     String abortCause() {
-        return book.rollbackOnly().map(AbortCause::reason).orElse("none");
+        return registry.rollbackOnly().map(AbortCause::reason).orElse("none");
     }
 
     @Override

@@ -91,7 +91,7 @@ class BranchPropagationFilterTest {
                         .block(SOON))
                 .hasRootCauseMessage("reset");
 
-        assertThat(begun.book.rollbackOnly())
+        assertThat(begun.registry.rollbackOnly())
                 .hasValueSatisfying(doom -> assertThat(doom.detail()).endsWith("IOException"));
     }
 

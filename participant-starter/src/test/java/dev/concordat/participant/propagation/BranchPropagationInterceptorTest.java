@@ -81,7 +81,7 @@ class BranchPropagationInterceptorTest {
     @Test
     void lateResponseIsClosedAndDiscarded() {
         assertThatThrownBy(() -> interceptor.intercept(request, new byte[0], (out, body) -> {
-                    begun.book.seal();
+                    begun.registry.seal();
                     return answer(200, null, "1");
                 }))
                 .hasMessageContaining("responded too late");

@@ -47,10 +47,10 @@ class LateAnswerTest {
     private static final URI ADDRESS = URI.create("http://localhost/rooms");
     private static final String VOTES = "\"1\";participant=\"hotel\";vote=prepared";
 
-    private final BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
     private final BranchScope.Binding binding = new BranchScope(
                     TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-                    book,
+                    registry,
                     Duration.ofMinutes(5),
                     System::nanoTime)
             .bind();
@@ -80,7 +80,7 @@ class LateAnswerTest {
     @Test
     void apacheHttpClientDiscardsALateResponse() {
         ExecChain chain = (request, scope) -> {
-            book.seal();
+            registry.seal();
             BasicClassicHttpResponse response = new BasicClassicHttpResponse(200);
             response.setHeader(BranchesHeader.NAME, VOTES);
             response.setEntity(new InputStreamEntity(body, null));
@@ -94,7 +94,7 @@ class LateAnswerTest {
     @Test
     void feignDiscardsALateResponse() {
         Client client = (request, options) -> {
-            book.seal();
+            registry.seal();
             return Response.builder()
                     .status(200)
                     .request(request)
@@ -116,7 +116,7 @@ class LateAnswerTest {
 
         isRefusedAndClosed(() -> filter.filter(
                         ClientRequest.create(HttpMethod.POST, ADDRESS).build(), request -> {
-                            book.seal();
+                            registry.seal();
                             return Mono.just(ClientResponse.create(HttpStatus.OK)
                                     .header(BranchesHeader.NAME, VOTES)
                                     .body(Flux.just(DefaultDataBufferFactory.sharedInstance.wrap(new byte[4]))
@@ -141,7 +141,7 @@ class LateAnswerTest {
         Mockito.when(delegate.send(
                         ArgumentMatchers.any(), ArgumentMatchers.<HttpResponse.BodyHandler<InputStream>>any()))
                 .thenAnswer(call -> {
-                    book.seal();
+                    registry.seal();
                     return response;
                 });
 

@@ -87,12 +87,12 @@ class OpeningTest {
         assertThatThrownBy(() -> begun.calls.open(late, Begun.HOTEL, null))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("it has timed out");
-        assertThat(late.book().isEmpty()).isTrue();
+        assertThat(late.branches().isEmpty()).isTrue();
     }
 
     @Test
     void rejectsACallAfterTheTransactionHasEnded() {
-        begun.book.seal();
+        begun.registry.seal();
 
         assertThatThrownBy(() -> begun.calls.open(Begun.HOTEL, null))
                 .isInstanceOf(BranchRefusedException.class)
@@ -110,7 +110,7 @@ class OpeningTest {
                 .asString()
                 .startsWith(ELSEWHERE)
                 .endsWith("host=mail");
-        assertThat(begun.book.isEmpty()).isTrue();
+        assertThat(begun.registry.isEmpty()).isTrue();
     }
 
     @Test

@@ -45,7 +45,7 @@ class OutgoingCallTest {
     void theBranchesOfAnErrorAreLeftOut(int status) {
         call.answered(status, List.of(Begun.votes("1")));
 
-        assertThat(begun.book.conclusion())
+        assertThat(begun.registry.conclusion())
                 .isInstanceOfSatisfying(Conclusion.Nothing.class, nothing -> assertThat(nothing.leftOut())
                         .extracting(BranchRequest::branch)
                         .containsExactly("1"));
@@ -79,7 +79,7 @@ class OutgoingCallTest {
 
         call.answered(200, List.of());
 
-        assertThat(begun.book.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
+        assertThat(begun.registry.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
     }
 
     @Test
@@ -88,8 +88,8 @@ class OutgoingCallTest {
 
         call.answered(200, List.of("!"));
 
-        assertThat(begun.book.rollbackOnly().map(AbortCause::reason)).contains("malformed-answer");
-        assertThat(begun.book.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
+        assertThat(begun.registry.rollbackOnly().map(AbortCause::reason)).contains("malformed-answer");
+        assertThat(begun.registry.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
     }
 
     @Test
@@ -105,9 +105,9 @@ class OutgoingCallTest {
 
         call.lost("ConnectException");
 
-        assertThat(begun.book.rollbackOnly())
+        assertThat(begun.registry.rollbackOnly())
                 .contains(new AbortCause("lost-call", "no response from http://localhost/rooms: ConnectException"));
-        assertThat(begun.book.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
+        assertThat(begun.registry.toAbort()).containsExactly(new BranchRequest("1", "hotel", null, null));
     }
 
     @Test
@@ -158,7 +158,7 @@ class OutgoingCallTest {
     void badGatewayNamesTheHeaderSizeLimit() {
         call.answered(502, null);
 
-        assertThat(begun.book.rollbackOnly().orElseThrow().detail()).contains("4 KiB", "proxy_buffer_size");
+        assertThat(begun.registry.rollbackOnly().orElseThrow().detail()).contains("4 KiB", "proxy_buffer_size");
         assertThat(begun.scope.hint().orElseThrow()).contains("4 KiB", "proxy_buffer_size");
     }
 
@@ -168,13 +168,14 @@ class OutgoingCallTest {
     void readOnlyItemIsEquivalentToAnEmptyList(int status) {
         call.answered(status, List.of("\"1\";participant=\"hotel\";vote=read-only"));
 
-        assertThat(begun.book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+        assertThat(begun.registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
     }
 
     @Test
     void missingHeaderIsExplainedWithTheCostOfExcludingTheHost() {
         call.answered(200, null);
 
-        assertThat(begun.book.rollbackOnly().orElseThrow().detail()).contains("read-only item", "gives up atomicity");
+        assertThat(begun.registry.rollbackOnly().orElseThrow().detail())
+                .contains("read-only item", "gives up atomicity");
     }
 }

@@ -110,7 +110,7 @@ class PropagatingHttpClientTest {
         assertThat(client.sendAsync(request, STREAM)).isSameAs(coming);
         coming.complete(answer(BranchesHeader.NAME, new ByteArrayInputStream(new byte[0])));
 
-        assertThat(begun.book.isEmpty()).isTrue();
+        assertThat(begun.registry.isEmpty()).isTrue();
     }
 
     @Test
@@ -118,7 +118,7 @@ class PropagatingHttpClientTest {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
         coming.completeExceptionally(new IOException("reset"));
 
-        assertThat(begun.book.rollbackOnly())
+        assertThat(begun.registry.rollbackOnly())
                 .hasValueSatisfying(doom -> assertThat(doom.detail()).endsWith("IOException"));
     }
 
@@ -127,7 +127,7 @@ class PropagatingHttpClientTest {
         CompletableFuture<HttpResponse<InputStream>> unused = client.sendAsync(request, STREAM);
         coming.complete(null);
 
-        assertThat(begun.book.rollbackOnly())
+        assertThat(begun.registry.rollbackOnly())
                 .hasValueSatisfying(doom -> assertThat(doom.detail()).endsWith("no response"));
     }
 
@@ -140,7 +140,7 @@ class PropagatingHttpClientTest {
             }
         }));
         Mockito.when(delegate.followRedirects()).thenAnswer(call -> {
-            begun.book.seal();
+            begun.registry.seal();
             return HttpClient.Redirect.NEVER;
         });
 

@@ -72,11 +72,11 @@ final class EnlistedCall implements OutgoingCall {
         try {
             BranchesHeader header = BranchesHeader.parse(String.join(
                     ", ", fields.stream().filter(value -> !value.isBlank()).toList()));
-            BranchesHeader ofThisCluster = scope.echo().check(header, scope.book());
+            BranchesHeader ofThisCluster = scope.echo().check(header, scope.branches());
             if (status < FIRST_ERROR) {
-                scope.book().answered(branch, ofThisCluster);
+                scope.branches().answered(branch, ofThisCluster);
             } else {
-                scope.book().failed(branch, ofThisCluster);
+                scope.branches().failed(branch, ofThisCluster);
             }
             header.branches().stream()
                     .filter(entry -> isOfTheCallee(entry.branch().value()))
@@ -90,7 +90,7 @@ final class EnlistedCall implements OutgoingCall {
                             + " threads before the method that began the transaction returns",
                     e);
         } catch (IllegalArgumentException e) {
-            scope.book()
+            scope.branches()
                     .setRollbackOnly(
                             "malformed-answer",
                             Target.of(address) + " responded with a " + BranchesHeader.NAME
@@ -118,7 +118,7 @@ final class EnlistedCall implements OutgoingCall {
     private void missing(int status) {
         String answer = Target.of(address) + " returned " + status + " without the header " + BranchesHeader.NAME;
         if (status >= FIRST_SUCCESS && status < FIRST_REDIRECT) {
-            scope.book()
+            scope.branches()
                     .setRollbackOnly(
                             "no-participant",
                             answer + ", so it does not participate in global transactions. Add the starter there. If it"
@@ -138,7 +138,7 @@ final class EnlistedCall implements OutgoingCall {
 
     @Override
     public BranchRefusedException aborted(AbortHeader abort) {
-        scope.book().setFatal(new AbortCause(abort.reason(), abort.cause()));
+        scope.branches().setFatal(new AbortCause(abort.reason(), abort.cause()));
         return new BranchRefusedException(
                 scope.transaction(), "the call to " + Target.of(address) + " failed: " + abort.cause(), null);
     }
@@ -151,6 +151,6 @@ final class EnlistedCall implements OutgoingCall {
     }
 
     private void lose(String detail) {
-        scope.book().lost(branch, calls.seenAt(address), detail);
+        scope.branches().lost(branch, calls.seenAt(address), detail);
     }
 }

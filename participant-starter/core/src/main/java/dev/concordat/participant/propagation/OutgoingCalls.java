@@ -125,12 +125,12 @@ public final class OutgoingCalls {
         }
         BranchId branch;
         try {
-            branch = scope.book().openCall();
+            branch = scope.branches().openCall();
         } catch (IllegalStateException e) {
             throw new BranchRefusedException(
                     scope.transaction(),
                     Target.of(address) + " is not called: " + e.getMessage()
-                            + (scope.book().isSealed()
+                            + (scope.branches().isSealed()
                                     ? ". Wait for work on other threads before the method that began the transaction returns"
                                     : ""),
                     e);
@@ -149,7 +149,7 @@ public final class OutgoingCalls {
         try {
             TransactionHeader header = TransactionHeader.parse(present);
             return header.transaction().equals(scope.transaction())
-                    && scope.book().isOpenCall(header.branch());
+                    && scope.branches().isOpenCall(header.branch());
         } catch (IllegalArgumentException malformed) {
             return false;
         }

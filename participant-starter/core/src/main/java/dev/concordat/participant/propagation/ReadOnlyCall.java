@@ -45,7 +45,7 @@ record ReadOnlyCall(BranchScope scope, Target target) implements OutgoingCall {
                 + " concordat.propagation.excluded-hosts, so calls to it are read-only. Add it to"
                 + " concordat.propagation.hosts. Excluding it gives up atomicity: its writes stay when the transaction"
                 + " aborts. The call to " + target + " was rejected: " + abort.cause();
-        scope.book().setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, detail));
+        scope.branches().setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, detail));
         return new BranchRefusedException(scope.transaction(), detail, null);
     }
 

@@ -18,7 +18,7 @@ class BranchRegistryTest {
     private static final ParticipantName BANK = new ParticipantName("bank");
     private static final ParticipantName LEDGER = new ParticipantName("ledger");
 
-    private final BranchRegistry book = BranchRegistry.ofInitiator(BANK, false);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
 
     private static BranchesHeader header(String value) {
         return BranchesHeader.parse(value);
@@ -26,9 +26,9 @@ class BranchRegistryTest {
 
     @Test
     void localTransactionsAndCallsShareOneSequence() {
-        assertThat(book.openLocal()).hasToString("1");
-        assertThat(book.openCall()).hasToString("2");
-        assertThat(book.openLocal()).hasToString("3");
+        assertThat(registry.openLocal()).hasToString("1");
+        assertThat(registry.openCall()).hasToString("2");
+        assertThat(registry.openLocal()).hasToString("3");
     }
 
     @Test
@@ -48,8 +48,8 @@ class BranchRegistryTest {
         assertThat(call.openLocalIn("db")).hasToString("4.db");
         assertThat(call.openCall()).hasToString("4.1");
         assertThat(call.openLocalIn("da")).hasToString("4.2.da");
-        assertThat(book.openLocalIn("da")).hasToString("1.da");
-        assertThat(book.openCall()).hasToString("2");
+        assertThat(registry.openLocalIn("da")).hasToString("1.da");
+        assertThat(registry.openCall()).hasToString("2");
     }
 
     @Test
@@ -58,17 +58,17 @@ class BranchRegistryTest {
 
         assertThat(call.givenOut(call.openLocalIn("da"), "da")).contains(new BranchId("4"));
         assertThat(call.givenOut(call.openLocalIn("da"), "da")).isEmpty();
-        assertThat(book.givenOut(book.openLocalIn("da"), "da")).isEmpty();
+        assertThat(registry.givenOut(registry.openLocalIn("da"), "da")).isEmpty();
     }
 
     @Test
     void preparedAndReadOnlyBranchesAreListedInTheCommit() {
-        book.voted(book.openLocal(), Vote.PREPARED);
-        book.answered(
-                book.openCall(),
+        registry.voted(registry.openLocal(), Vote.PREPARED);
+        registry.answered(
+                registry.openCall(),
                 header("\"2\";participant=\"ledger\";vote=read-only, \"2.1\";participant=\"ledger\";vote=prepared"));
 
-        assertThat(book.conclusion())
+        assertThat(registry.conclusion())
                 .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
                         .containsExactly(
                                 new BranchRequest("1", "bank", "prepared", null),
@@ -78,19 +78,19 @@ class BranchRegistryTest {
 
     @Test
     void withoutAnythingPreparedThereIsNothingToDecide() {
-        book.voted(book.openLocal(), Vote.READ_ONLY);
-        book.rolledBack(book.openLocal(), new LocalWork("Notes.write", true));
-        book.answered(book.openCall(), header(""));
+        registry.voted(registry.openLocal(), Vote.READ_ONLY);
+        registry.rolledBack(registry.openLocal(), new LocalWork("Notes.write", true));
+        registry.answered(registry.openCall(), header(""));
 
-        assertThat(book.conclusion()).isInstanceOf(Conclusion.Nothing.class);
+        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Nothing.class);
     }
 
     @Test
     void refusalMarksTheTransactionRollbackOnly() {
-        book.voted(book.openLocal(), Vote.PREPARED);
-        book.answered(book.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
+        registry.voted(registry.openLocal(), Vote.PREPARED);
+        registry.answered(registry.openCall(), header("\"2\";participant=\"ledger\";vote=refused"));
 
-        assertThat(book.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+        assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
             assertThat(abort.cause().reason()).isEqualTo("vote-refused");
             assertThat(abort.branches())
                     .containsExactly(
@@ -101,10 +101,10 @@ class BranchRegistryTest {
 
     @Test
     void lostCallForcesAnAbortAndIsListedIfItsParticipantIsKnown() {
-        book.lost(book.openCall(), LEDGER, "no answer");
-        book.lost(book.openCall(), null, "no answer either");
+        registry.lost(registry.openCall(), LEDGER, "no answer");
+        registry.lost(registry.openCall(), null, "no answer either");
 
-        assertThat(book.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+        assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
             assertThat(abort.cause()).isEqualTo(new AbortCause("lost-call", "no answer"));
             assertThat(abort.branches()).containsExactly(new BranchRequest("1", "ledger", null, null));
             assertThat(abort.mustBeTold()).isTrue();
@@ -113,32 +113,32 @@ class BranchRegistryTest {
 
     @Test
     void branchStillOpenAtTheEndForcesAnAbortAndCannotVote() {
-        BranchId open = book.openLocal();
+        BranchId open = registry.openLocal();
 
-        assertThat(book.conclusion()).isInstanceOf(Conclusion.Abort.class);
-        assertThatIllegalStateException().isThrownBy(() -> book.voted(open, Vote.PREPARED));
-        assertThatIllegalStateException().isThrownBy(book::openLocal);
-        assertThatIllegalStateException().isThrownBy(book::openCall);
+        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThatIllegalStateException().isThrownBy(() -> registry.voted(open, Vote.PREPARED));
+        assertThatIllegalStateException().isThrownBy(registry::openLocal);
+        assertThatIllegalStateException().isThrownBy(registry::openCall);
     }
 
     @Test
     void aBranchEndsOnce() {
-        BranchId branch = book.openLocal();
-        book.voted(branch, Vote.PREPARED);
+        BranchId branch = registry.openLocal();
+        registry.voted(branch, Vote.PREPARED);
 
-        assertThatIllegalStateException().isThrownBy(() -> book.voted(branch, Vote.PREPARED));
-        assertThatIllegalStateException().isThrownBy(() -> book.lost(branch, null, ""));
+        assertThatIllegalStateException().isThrownBy(() -> registry.voted(branch, Vote.PREPARED));
+        assertThatIllegalStateException().isThrownBy(() -> registry.lost(branch, null, ""));
     }
 
     @Test
     void responseCannotReportBranchesOfOtherCalls() {
-        book.voted(book.openLocal(), Vote.PREPARED);
-        BranchId call = book.openCall();
+        registry.voted(registry.openLocal(), Vote.PREPARED);
+        BranchId call = registry.openCall();
 
         for (String foreign : new String[] {"1", "20", "3"}) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() ->
-                            book.answered(call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
+                    .isThrownBy(() -> registry.answered(
+                            call, header("\"" + foreign + "\";participant=\"ledger\";vote=read-only")));
         }
     }
 
@@ -158,30 +158,30 @@ class BranchRegistryTest {
 
         @Test
         void isLeftOutOfTheCommitRegardlessOfItsVote() {
-            book.voted(book.openLocal(), Vote.PREPARED);
-            book.failed(book.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
+            registry.voted(registry.openLocal(), Vote.PREPARED);
+            registry.failed(registry.openCall(), header("\"2\";participant=\"ledger\";vote=prepared"));
 
-            assertThat(book.conclusion())
+            assertThat(registry.conclusion())
                     .isEqualTo(new Conclusion.Commit(List.of(new BranchRequest("1", "bank", "prepared", null))));
         }
 
         @Test
         void isListedInAnAbort() {
-            book.failed(
-                    book.openCall(),
+            registry.failed(
+                    registry.openCall(),
                     header("\"1\";participant=\"ledger\";vote=refused, \"1.1\";participant=\"bank\";vote=read-only"));
-            book.setRollbackOnly("requested", "no");
+            registry.setRollbackOnly("requested", "no");
 
-            assertThat(book.conclusion())
+            assertThat(registry.conclusion())
                     .isInstanceOfSatisfying(Conclusion.Abort.class, abort -> assertThat(abort.branches())
                             .containsExactly(new BranchRequest("1", "ledger", null, null)));
         }
 
         @Test
         void isAbortedWhenThereIsNothingToCommit() {
-            book.failed(book.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
+            registry.failed(registry.openCall(), header("\"1\";participant=\"ledger\";vote=refused"));
 
-            assertThat(book.conclusion())
+            assertThat(registry.conclusion())
                     .isEqualTo(new Conclusion.Nothing(List.of(new BranchRequest("1", "ledger", null, null))));
         }
 
@@ -229,10 +229,10 @@ class BranchRegistryTest {
 
         @Test
         void failsTheCommitAndIsNamed() {
-            book.voted(book.openLocal(), Vote.PREPARED);
-            book.rolledBack(book.openLocal(), booking);
+            registry.voted(registry.openLocal(), Vote.PREPARED);
+            registry.rolledBack(registry.openLocal(), booking);
 
-            assertThat(book.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+            assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("rolled-back");
                 assertThat(abort.cause().detail()).contains("branch 2 of bank", "Rooms.book", "@ToleratesRollback");
                 assertThat(abort.branches()).containsExactly(new BranchRequest("1", "bank", "prepared", null));
@@ -241,31 +241,31 @@ class BranchRegistryTest {
 
         @Test
         void isSupersededByARetryOfTheSameWork() {
-            book.rolledBack(book.openLocal(), booking);
-            book.voted(book.openLocal(), Vote.REFUSED, booking, "too late");
-            book.voted(book.openLocal(), Vote.PREPARED, booking, "");
+            registry.rolledBack(registry.openLocal(), booking);
+            registry.voted(registry.openLocal(), Vote.REFUSED, booking, "too late");
+            registry.voted(registry.openLocal(), Vote.PREPARED, booking, "");
 
-            assertThat(book.conclusion())
+            assertThat(registry.conclusion())
                     .isEqualTo(new Conclusion.Commit(List.of(new BranchRequest("3", "bank", "prepared", null))));
         }
 
         @Test
         void isNotSupersededByOtherWork() {
-            book.rolledBack(book.openLocal(), booking);
-            book.voted(book.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
+            registry.rolledBack(registry.openLocal(), booking);
+            registry.voted(registry.openLocal(), Vote.PREPARED, new LocalWork("Rooms.price", false), "");
 
-            assertThat(book.conclusion()).isInstanceOf(Conclusion.Abort.class);
+            assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
         }
 
         @Test
         void isNotSupersededByAnEarlierSuccessOrUnnamedWork() {
-            book.voted(book.openLocal(), Vote.PREPARED, booking, "");
-            book.rolledBack(book.openLocal(), booking);
+            registry.voted(registry.openLocal(), Vote.PREPARED, booking, "");
+            registry.rolledBack(registry.openLocal(), booking);
             BranchRegistry nameless = BranchRegistry.ofInitiator(BANK, false);
             nameless.rolledBack(nameless.openLocal());
             nameless.voted(nameless.openLocal(), Vote.PREPARED);
 
-            assertThat(book.conclusion()).isInstanceOf(Conclusion.Abort.class);
+            assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
             assertThat(nameless.conclusion()).isInstanceOf(Conclusion.Abort.class);
         }
 
@@ -281,32 +281,32 @@ class BranchRegistryTest {
                 assertThat(entry.cause()).contains("Rooms.book").contains("IllegalStateException: full");
             });
 
-            book.answered(book.openCall(), header(call.report().format().replace("\"4\"", "\"1\"")));
-            assertThat(book.rollbackOnly()).hasValueSatisfying(cause -> assertThat(cause.detail())
+            registry.answered(registry.openCall(), header(call.report().format().replace("\"4\"", "\"1\"")));
+            assertThat(registry.rollbackOnly()).hasValueSatisfying(cause -> assertThat(cause.detail())
                     .contains("branch 1 of bank refused: ", "full"));
         }
     }
 
     @Test
     void callLostAfterTheEndChangesNothing() {
-        BranchId call = book.openCall();
-        book.seal();
-        book.lost(call, LEDGER, "late");
+        BranchId call = registry.openCall();
+        registry.seal();
+        registry.lost(call, LEDGER, "late");
 
-        assertThat(book.rollbackOnly()).map(AbortCause::reason).contains("still-open");
+        assertThat(registry.rollbackOnly()).map(AbortCause::reason).contains("still-open");
     }
 
     @Test
     void limitsTheNumberOfBranches() {
         for (int i = 0; i < 64; i++) {
-            book.voted(book.openLocal(), Vote.PREPARED);
+            registry.voted(registry.openLocal(), Vote.PREPARED);
         }
-        book.voted(book.openLocal(), Vote.PREPARED);
+        registry.voted(registry.openLocal(), Vote.PREPARED);
 
         assertThatIllegalStateException()
-                .isThrownBy(book::openLocal)
+                .isThrownBy(registry::openLocal)
                 .withMessageContainingAll("64 branches", "ON_REQUEST");
-        assertThat(book.fatalCause()).map(AbortCause::reason).contains("too-large");
-        assertThat(book.conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThat(registry.fatalCause()).map(AbortCause::reason).contains("too-large");
+        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Abort.class);
     }
 }

@@ -18,7 +18,7 @@ class HeldBranchesTest {
     private static final ParticipantName BANK = new ParticipantName("bank");
     private static final ParticipantName LEDGER = new ParticipantName("ledger");
 
-    private final BranchRegistry book = BranchRegistry.ofInitiator(BANK, false);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
 
     private static BranchesHeader held(String branch, String instance) {
         return new BranchesHeader(List.of(Entry.held(new BranchId(branch), LEDGER, instance)));
@@ -29,22 +29,22 @@ class HeldBranchesTest {
     }
 
     private AbortCause cause() {
-        return book.rollbackOnly().orElseThrow();
+        return registry.rollbackOnly().orElseThrow();
     }
 
     @Test
     void heldBranchIsListedOnceInTheCommitWithoutAVote() {
-        book.answered(book.openCall(), held("1", "i-1"));
-        book.answered(book.openCall(), held("1", "i-1"));
+        registry.answered(registry.openCall(), held("1", "i-1"));
+        registry.answered(registry.openCall(), held("1", "i-1"));
 
-        assertThat(book.rollbackOnly()).isEmpty();
-        assertThat(book.conclusion()).isEqualTo(new Conclusion.Commit(List.of(asked("1", "ledger", "i-1"))));
+        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.conclusion()).isEqualTo(new Conclusion.Commit(List.of(asked("1", "ledger", "i-1"))));
     }
 
     @Test
     void sameBranchHeldByTwoInstancesForcesAnAbort() {
-        book.answered(book.openCall(), held("1", "i-1"));
-        book.answered(book.openCall(), held("1", "i-2"));
+        registry.answered(registry.openCall(), held("1", "i-1"));
+        registry.answered(registry.openCall(), held("1", "i-2"));
 
         assertThat(cause().reason()).isEqualTo("held-twice");
         assertThat(cause().detail()).contains("i-1").contains("i-2");
@@ -52,16 +52,16 @@ class HeldBranchesTest {
 
     @Test
     void branchHeldOnlyByAFailedCallIsLeftOutAndAborted() {
-        book.failed(book.openCall(), held("1", "i-1"));
+        registry.failed(registry.openCall(), held("1", "i-1"));
 
-        assertThat(book.rollbackOnly()).isEmpty();
-        assertThat(book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of(asked("1", "ledger", "i-1"))));
+        assertThat(registry.rollbackOnly()).isEmpty();
+        assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of(asked("1", "ledger", "i-1"))));
     }
 
     @Test
     void heldBranchWithFailedWorkForcesAnAbortInEitherOrder() {
-        book.answered(book.openCall(), held("1", "i-1"));
-        book.failed(book.openCall(), held("1", "i-1"));
+        registry.answered(registry.openCall(), held("1", "i-1"));
+        registry.failed(registry.openCall(), held("1", "i-1"));
         assertThat(cause().reason()).isEqualTo("held-with-failed-work");
 
         BranchRegistry other = BranchRegistry.ofInitiator(BANK, false);
@@ -85,20 +85,20 @@ class HeldBranchesTest {
 
     @Test
     void abortIsSentForAHeldBranch() {
-        book.answered(book.openCall(), held("1", "i-1"));
-        book.setRollbackOnly("why", "because");
+        registry.answered(registry.openCall(), held("1", "i-1"));
+        registry.setRollbackOnly("why", "because");
 
-        assertThat(book.conclusion())
+        assertThat(registry.conclusion())
                 .isEqualTo(new Conclusion.Abort(
                         new AbortCause("why", "because"), List.of(asked("1", "ledger", "i-1")), true));
     }
 
     @Test
     void abortIsSentForALeftOutHeldBranch() {
-        book.failed(book.openCall(), held("1", "i-1"));
-        book.setRollbackOnly("why", "because");
+        registry.failed(registry.openCall(), held("1", "i-1"));
+        registry.setRollbackOnly("why", "because");
 
-        assertThat(book.conclusion())
+        assertThat(registry.conclusion())
                 .isEqualTo(new Conclusion.Abort(
                         new AbortCause("why", "because"), List.of(asked("1", "ledger", "i-1")), true));
     }
@@ -140,21 +140,21 @@ class HeldBranchesTest {
     @Test
     void joiningAHeldBranchSupersedesAnEarlierAttempt() {
         LocalWork work = new LocalWork("Notes.write", false);
-        book.rolledBack(book.openLocal(), work);
-        BranchId second = book.openLocal();
+        registry.rolledBack(registry.openLocal(), work);
+        BranchId second = registry.openLocal();
 
-        book.joined(second, second, "i-1", work);
+        registry.joined(second, second, "i-1", work);
 
-        assertThat(book.conclusion()).isEqualTo(new Conclusion.Commit(List.of(asked("2", "bank", "i-1"))));
+        assertThat(registry.conclusion()).isEqualTo(new Conclusion.Commit(List.of(asked("2", "bank", "i-1"))));
     }
 
     @Test
     void joiningAHeldBranchEndsTheLocalTransaction() {
-        BranchId local = book.openLocal();
-        book.joined(local, local, "i-1", LocalWork.UNKNOWN);
+        BranchId local = registry.openLocal();
+        registry.joined(local, local, "i-1", LocalWork.UNKNOWN);
 
         assertThatIllegalStateException()
-                .isThrownBy(() -> book.voted(local, Vote.PREPARED))
+                .isThrownBy(() -> registry.voted(local, Vote.PREPARED))
                 .withMessageContaining("a second time");
     }
 }

@@ -14,8 +14,8 @@ class BranchScopeTest {
     private static final TransactionId ID = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
     private long nanos = Long.MAX_VALUE - 5;
-    private final BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
-    private final BranchScope scope = new BranchScope(ID, book, Duration.ofNanos(10), () -> nanos);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+    private final BranchScope scope = new BranchScope(ID, registry, Duration.ofNanos(10), () -> nanos);
 
     @Test
     void remainingTimeRunsOutAndIsNeverNegative() {
@@ -29,7 +29,7 @@ class BranchScopeTest {
     @Test
     void exposesItsTransactionRegistryAndLastHint() {
         assertThat(scope.transaction()).isEqualTo(ID);
-        assertThat(scope.book()).isSameAs(book);
+        assertThat(scope.branches()).isSameAs(registry);
         assertThat(scope.hint()).isEmpty();
         scope.hint("first");
         scope.hint("second");
@@ -38,7 +38,7 @@ class BranchScopeTest {
 
     @Test
     void closingABindingRestoresThePreviousScope() {
-        BranchScope other = new BranchScope(ID, book, Duration.ofNanos(10), () -> nanos);
+        BranchScope other = new BranchScope(ID, registry, Duration.ofNanos(10), () -> nanos);
         try (BranchScope.Binding outer = scope.bind()) {
             try (BranchScope.Binding none = BranchScope.bindNone()) {
                 assertThat(BranchScope.current()).isEmpty();

@@ -92,7 +92,7 @@ class ContextSnapshotTest {
         work.run();
 
         waiting.get(5, TimeUnit.SECONDS);
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -109,7 +109,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
 
         assertThat(inner.getCount()).isZero();
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -123,8 +123,8 @@ class ContextSnapshotTest {
 
         hurried.awaitTasks();
 
-        assertThat(hurried.book().rollbackOnly().map(AbortCause::reason)).hasValue("unfinished-work");
-        assertThat(hurried.book().rollbackOnly().map(AbortCause::detail).orElse(""))
+        assertThat(hurried.branches().rollbackOnly().map(AbortCause::reason)).hasValue("unfinished-work");
+        assertThat(hurried.branches().rollbackOnly().map(AbortCause::detail).orElse(""))
                 .contains("2 in total")
                 .contains("ContextSnapshotTest.workUnfinishedAtTheTimeout")
                 .contains("(not started)")
@@ -141,7 +141,7 @@ class ContextSnapshotTest {
 
         scope.awaitTasks();
 
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -162,7 +162,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
 
         assertThat(never).hasSize(1);
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -176,11 +176,11 @@ class ContextSnapshotTest {
         cancelled.cancel(false);
 
         scope.awaitTasks();
-        scope.book().seal();
+        scope.branches().seal();
 
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
         try (BranchScope.Binding late = handOver.begin()) {
-            assertThatThrownBy(() -> scope.book().openLocal()).hasMessageContaining("has already ended");
+            assertThatThrownBy(() -> scope.branches().openLocal()).hasMessageContaining("has already ended");
         }
     }
 
@@ -190,12 +190,12 @@ class ContextSnapshotTest {
         Runnable work;
         try (BranchScope.Binding bound = scope.bind()) {
             work = GlobalTransactionContext.wrap(() -> refusal.set(catchThrowable(
-                    () -> BranchScope.current().orElseThrow().book().openCall())));
+                    () -> BranchScope.current().orElseThrow().branches().openCall())));
         }
         work.run();
         assertThat(refusal.get()).isNull();
         scope.awaitTasks();
-        scope.book().seal();
+        scope.branches().seal();
 
         work.run();
 
@@ -211,7 +211,7 @@ class ContextSnapshotTest {
         try (BranchScope.Binding own = handOver.begin()) {
             scope.awaitTasks();
         }
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -224,7 +224,7 @@ class ContextSnapshotTest {
         scope.awaitTasks();
 
         assertThat(Thread.interrupted()).isTrue();
-        assertThat(scope.book().rollbackOnly()).isPresent();
+        assertThat(scope.branches().rollbackOnly()).isPresent();
     }
 
     @Test
@@ -256,8 +256,8 @@ class ContextSnapshotTest {
             scope.awaitTasks();
         }
         assertThat(BranchScope.current()).isEmpty();
-        assertThat(other.book().rollbackOnly()).isEmpty();
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(other.branches().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     private void failedAfter(Runnable work) {
@@ -279,18 +279,18 @@ class ContextSnapshotTest {
     @Test
     void failureBeforeParticipatingDoesNotAbortDespiteOtherWork() {
         failedAfter(() -> {
-            Future<?> other = pool.submit(() -> scope.book().openCall());
+            Future<?> other = pool.submit(() -> scope.branches().openCall());
             assertThat(other).succeedsWithin(Duration.ofSeconds(10));
         });
 
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
     void failureAfterParticipatingForcesAnAbort() {
-        failedAfter(() -> scope.book().openCall());
+        failedAfter(() -> scope.branches().openCall());
 
-        assertThat(scope.book().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
+        assertThat(scope.branches().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
     }
 
     @Test
@@ -298,13 +298,13 @@ class ContextSnapshotTest {
         failedAfter(() -> {
             Future<?> library = pool.submit(() -> {
                 BranchScope.adopt(scope);
-                scope.book().openCall();
+                scope.branches().openCall();
                 BranchScope.adopt(null);
             });
             assertThat(library).succeedsWithin(Duration.ofSeconds(10));
         });
 
-        assertThat(scope.book().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
+        assertThat(scope.branches().rollbackOnly().map(AbortCause::reason)).contains("failed-work");
     }
 
     @Test
@@ -324,7 +324,7 @@ class ContextSnapshotTest {
 
         waiting.get(5, TimeUnit.SECONDS);
         library.get();
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     private void waitForGate() {

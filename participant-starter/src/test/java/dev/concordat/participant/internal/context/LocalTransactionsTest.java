@@ -63,10 +63,10 @@ class LocalTransactionsTest {
         return scope(BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("hotel")));
     }
 
-    private static BranchScope scope(BranchRegistry book) {
+    private static BranchScope scope(BranchRegistry registry) {
         return new BranchScope(
                 TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
-                book,
+                registry,
                 Duration.ofMinutes(1),
                 System::nanoTime);
     }
@@ -210,8 +210,8 @@ class LocalTransactionsTest {
         try (BranchScope.Binding bound = scope.bind()) {
             ending.accept(manager, begin(manager));
         }
-        scope.book().seal();
-        return scope.book().rollbackOnly().map(AbortCause::reason);
+        scope.branches().seal();
+        return scope.branches().rollbackOnly().map(AbortCause::reason);
     }
 
     private static void rollBack(LocalTransactions manager, Local local) {
@@ -245,9 +245,9 @@ class LocalTransactionsTest {
     }
 
     private static void called(Vote vote) {
-        BranchRegistry book = BranchScope.current().orElseThrow().book();
-        BranchId call = book.openCall();
-        book.answered(
+        BranchRegistry registry = BranchScope.current().orElseThrow().branches();
+        BranchId call = registry.openCall();
+        registry.answered(
                 call, new BranchesHeader(List.of(new BranchesHeader.Entry(call, new ParticipantName("hotel"), vote))));
     }
 

@@ -16,9 +16,9 @@ import org.junit.jupiter.api.Test;
 class OpenTasksTest {
 
     private final AtomicLong now = new AtomicLong();
-    private final BranchRegistry book = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(new ParticipantName("travel"), false);
     private final BranchScope scope = new BranchScope(
-            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), book, Duration.ofNanos(100), now::get);
+            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), registry, Duration.ofNanos(100), now::get);
     private final BranchScope.Binding binding = scope.bind();
 
     @AfterEach
@@ -27,7 +27,7 @@ class OpenTasksTest {
     }
 
     private String doom() {
-        return book.rollbackOnly().map(AbortCause::reason).orElse("none");
+        return registry.rollbackOnly().map(AbortCause::reason).orElse("none");
     }
 
     @Test

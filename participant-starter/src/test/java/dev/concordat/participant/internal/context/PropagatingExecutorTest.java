@@ -53,7 +53,7 @@ class PropagatingExecutorTest {
 
         later.run();
         assertThat(BranchScope.strayedFrom()).isEmpty();
-        scope.book().seal();
+        scope.branches().seal();
         later.run();
 
         elsewhere.close();

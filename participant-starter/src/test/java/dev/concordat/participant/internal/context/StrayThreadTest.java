@@ -55,7 +55,7 @@ class StrayThreadTest {
                     .hasMessageContaining("'worker'")
                     .hasMessageContaining("GlobalTransactionContext.wrap(");
         }
-        assertThat(scope.book().rollbackOnly().orElseThrow().detail()).contains("'worker'", "gives up atomicity");
+        assertThat(scope.branches().rollbackOnly().orElseThrow().detail()).contains("'worker'", "gives up atomicity");
     }
 
     @Test
@@ -86,7 +86,7 @@ class StrayThreadTest {
         }
         assertThat(pool.submit(BranchScope::strayedFrom).get()).containsSame(scope);
 
-        scope.book().seal();
+        scope.branches().seal();
 
         assertThat(pool.submit(BranchScope::strayedFrom).get()).isEmpty();
     }

@@ -58,7 +58,7 @@ class AbortRetriesTest {
 
     private BranchScope prepared() {
         BranchScope scope = initiator.begin(GlobalTransactionOptions.DEFAULTS);
-        scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
+        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
         return scope;
     }
 

@@ -102,7 +102,7 @@ class AnnotatedCallTest {
             BranchScope made = scope;
             return made == null
                     ? ""
-                    : made.book().rollbackOnly().map(AbortCause::detail).orElse("none");
+                    : made.branches().rollbackOnly().map(AbortCause::detail).orElse("none");
         }
     }
 

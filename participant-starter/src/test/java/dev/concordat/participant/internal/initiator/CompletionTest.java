@@ -79,10 +79,10 @@ class CompletionTest {
         private final @Nullable String detail;
 
         Held(BranchScope scope, Vote vote, @Nullable String detail) {
-            this.branch = scope.book().openLocal();
+            this.branch = scope.branches().openLocal();
             this.vote = vote;
             this.detail = detail;
-            scope.book().joined(branch, branch, "travel-0", LocalWork.UNKNOWN);
+            scope.branches().joined(branch, branch, "travel-0", LocalWork.UNKNOWN);
             scope.stays(this);
         }
 
@@ -133,7 +133,7 @@ class CompletionTest {
     void locallyHeldBranchRollsBackWithoutAVoteIfRollbackOnly() {
         BranchScope scope = initiator.begin(OPTIONS);
         Held held = new Held(scope, Vote.PREPARED, null);
-        scope.book().setRollbackOnly("requested", "no room");
+        scope.branches().setRollbackOnly("requested", "no room");
 
         assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(GlobalTransactionAbortedException.class);
 
@@ -183,7 +183,7 @@ class CompletionTest {
 
     private BranchScope prepared() {
         BranchScope scope = initiator.begin(OPTIONS);
-        scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
+        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
         return scope;
     }
 }

@@ -72,7 +72,7 @@ class CoordinatedTransactionTemplateTest {
     /** Has the effect of a local transaction that prepares. */
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
+        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
     }
 
     private List<String> asked() {
@@ -328,7 +328,7 @@ class CoordinatedTransactionTemplateTest {
 
     private static Optional<String> doom() {
         return BranchScope.current()
-                .flatMap(scope -> scope.book().rollbackOnly())
+                .flatMap(scope -> scope.branches().rollbackOnly())
                 .map(AbortCause::detail);
     }
 

@@ -67,7 +67,7 @@ class InitiatorTest {
     }
 
     private static BranchScope prepared(BranchScope scope) {
-        scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
+        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
         return scope;
     }
 
@@ -209,8 +209,10 @@ class InitiatorTest {
     @Test
     void abortsTheBranchesOfFailedCallsAndCompletes() {
         BranchScope scope = initiator.begin(OPTIONS);
-        scope.book()
-                .failed(scope.book().openCall(), BranchesHeader.parse("\"1\";participant=\"ledger\";vote=prepared"));
+        scope.branches()
+                .failed(
+                        scope.branches().openCall(),
+                        BranchesHeader.parse("\"1\";participant=\"ledger\";vote=prepared"));
 
         initiator.complete(scope);
 
@@ -252,7 +254,7 @@ class InitiatorTest {
     @Test
     void abortReasonStaysWithinTheProtocolLimits() {
         BranchScope scope = prepared(initiator.begin(OPTIONS));
-        scope.book().setRollbackOnly("why", "\u00e4\n" + "x".repeat(1_000));
+        scope.branches().setRollbackOnly("why", "\u00e4\n" + "x".repeat(1_000));
 
         assertThatThrownBy(() -> initiator.complete(scope)).isInstanceOf(GlobalTransactionAbortedException.class);
 

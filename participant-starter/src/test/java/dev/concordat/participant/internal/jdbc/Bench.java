@@ -32,7 +32,7 @@ public final class Bench {
 
     private final DriverManagerDataSource plain;
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
-    private BranchRegistry book = BranchRegistry.ofInitiator(OWNER.participant(), false);
+    private BranchRegistry registry = BranchRegistry.ofInitiator(OWNER.participant(), false);
     private TransactionId transaction = newId();
     private final ConnectionMetadataCache introductions = new ConnectionMetadataCache();
     private final Databases databases = new Databases(introductions);
@@ -139,8 +139,8 @@ public final class Bench {
         return resource;
     }
 
-    public BranchRegistry book() {
-        return book;
+    public BranchRegistry branches() {
+        return registry;
     }
 
     public BranchKey key(String branch) {
@@ -171,9 +171,9 @@ public final class Bench {
 
     /** Creates another global transaction. */
     public BranchScope begin(PrepareMode prepare) {
-        book = BranchRegistry.ofInitiator(OWNER.participant(), false);
+        registry = BranchRegistry.ofInitiator(OWNER.participant(), false);
         transaction = newId();
-        return new BranchScope(transaction, book, Duration.ofSeconds(30), System::nanoTime, prepare);
+        return new BranchScope(transaction, registry, Duration.ofSeconds(30), System::nanoTime, prepare);
     }
 
     private static TransactionId newId() {

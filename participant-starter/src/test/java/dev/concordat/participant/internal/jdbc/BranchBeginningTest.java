@@ -107,7 +107,7 @@ class BranchBeginningTest {
 
         assertThatThrownBy(() -> update(stray, INSERT)).hasMessageContaining("does not reach");
 
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test

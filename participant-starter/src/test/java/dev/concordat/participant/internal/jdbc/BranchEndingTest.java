@@ -101,7 +101,7 @@ class BranchEndingTest {
 
         assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
 
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -111,7 +111,7 @@ class BranchEndingTest {
 
         assertThatThrownBy(connection::commit).hasMessageContaining("may be committed");
 
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
         assertThat(bench.hasSent(PREPARE)).isFalse();
     }
 
@@ -175,7 +175,8 @@ class BranchEndingTest {
 
         connection.commit();
 
-        BranchKey key = new BranchKey(ScriptedBench.ID, bench.book.prepared().get(0));
+        BranchKey key =
+                new BranchKey(ScriptedBench.ID, bench.registry.prepared().get(0));
         assertThat(bench.bank.resource().remembers(key)).isTrue();
         assertThat(slots.isQuiet(here)).isFalse();
         bench.bank.resource().carryOut(Order.COMMIT, key);
@@ -221,7 +222,7 @@ class BranchEndingTest {
         connection.commit();
 
         assertThat(bench.hasSent(PREPARE)).isFalse();
-        assertThat(bench.book.prepared()).isEmpty();
+        assertThat(bench.registry.prepared()).isEmpty();
     }
 
     /** The branch name includes the database tag, but the caller aborted it under the shorter name. */
@@ -270,7 +271,7 @@ class BranchEndingTest {
 
         connection.commit();
 
-        BranchId prepared = bench.book.prepared().get(0);
+        BranchId prepared = bench.registry.prepared().get(0);
         verify(bench.callbacks).defer(new BranchKey(ScriptedBench.ID, prepared));
         assertThat(output).contains("The response to PREPARE was lost, but the branch is prepared");
     }
@@ -303,9 +304,9 @@ class BranchEndingTest {
         update(connection, INSERT);
         assertThatThrownBy(connection::commit).isInstanceOf(BranchRefusedException.class);
 
-        bench.book.seal();
+        bench.registry.seal();
 
-        assertThat(bench.book.rollbackOnly())
+        assertThat(bench.registry.rollbackOnly())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("vote-refused");

@@ -53,7 +53,7 @@ class EnlistingConnectionTest {
 
         assertThat(hasPrepared()).isTrue();
         assertThat(server.sent()).doesNotContain("commit");
-        assertThat(bench.book.rollbackOnly()).isEmpty();
+        assertThat(bench.registry.rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -153,7 +153,7 @@ class EnlistingConnectionTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("may be committed");
 
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -247,8 +247,8 @@ class EnlistingConnectionTest {
 
         connection.rollback();
 
-        bench.book.seal();
-        assertThat(bench.book.rollbackOnly())
+        bench.registry.seal();
+        assertThat(bench.registry.rollbackOnly())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("rolled-back");

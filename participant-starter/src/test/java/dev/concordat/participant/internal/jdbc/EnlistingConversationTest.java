@@ -147,7 +147,7 @@ class EnlistingConversationTest {
         assertThatThrownBy(() -> update(other)).hasMessageContaining("cannot be part of a conversation");
 
         assertThat(server.sent()).endsWith("rollback");
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -157,7 +157,7 @@ class EnlistingConversationTest {
         update(other);
 
         assertThat(server.sent()).contains("rollback").endsWith("savepoint concordat_1", INSERT);
-        assertThat(bench.book.rollbackOnly()).isEmpty();
+        assertThat(bench.registry.rollbackOnly()).isEmpty();
     }
 
     /** Its own connection was returned to the pool. */
@@ -191,7 +191,7 @@ class EnlistingConversationTest {
 
         assertThatThrownBy(() -> update(other)).isInstanceOf(BranchRefusedException.class);
 
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -215,11 +215,11 @@ class EnlistingConversationTest {
         Connection inner = another();
         update(inner);
         inner.commit();
-        assertThat(bench.book.rollbackOnly()).isEmpty();
+        assertThat(bench.registry.rollbackOnly()).isEmpty();
 
         connection.rollback(savepoint);
 
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test

@@ -55,7 +55,7 @@ class EnlistingEndsTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("@Transactional");
 
-        assertThat(bench.book.rollbackOnly())
+        assertThat(bench.registry.rollbackOnly())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("auto-commit-write");
@@ -101,7 +101,7 @@ class EnlistingEndsTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("was ended by SQL")
                 .hasSuppressedException(failure);
-        assertThat(bench.book.rollbackOnly()).isPresent();
+        assertThat(bench.registry.rollbackOnly()).isPresent();
     }
 
     @Test
@@ -114,8 +114,8 @@ class EnlistingEndsTest {
 
         own.close();
 
-        bench.book.seal();
-        assertThat(bench.book.rollbackOnly())
+        bench.registry.seal();
+        assertThat(bench.registry.rollbackOnly())
                 .get()
                 .extracting(AbortCause::reason)
                 .isEqualTo("rolled-back");

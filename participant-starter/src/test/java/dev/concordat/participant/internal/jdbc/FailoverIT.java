@@ -105,7 +105,7 @@ class FailoverIT {
             interrupted.join();
 
             assertThat(bench.prepared()).hasSize(1);
-            assertThat(bench.book().conclusion()).isInstanceOf(Conclusion.Abort.class);
+            assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Abort.class);
             assertThatThrownBy(() -> bench.resource().carryOut(Order.PREPARE, bench.key("1")))
                     .hasMessageContaining("synchronous standby");
         });

@@ -102,7 +102,7 @@ final class HeldBench implements OwnConnection {
     }
 
     private static BranchId name(BranchScope scope) {
-        return BranchTransaction.open(scope.book(), null);
+        return BranchTransaction.open(scope.branches(), null);
     }
 
     private BranchTransaction branch(BranchKey key) throws SQLException {

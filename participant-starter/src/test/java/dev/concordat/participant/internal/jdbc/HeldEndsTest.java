@@ -46,8 +46,8 @@ class HeldEndsTest {
 
     /** Returns the reason why the global transaction cannot commit at completion. */
     private static String reason(BranchScope scope) {
-        scope.book().seal();
-        return scope.book().rollbackOnly().map(AbortCause::reason).orElse("none");
+        scope.branches().seal();
+        return scope.branches().rollbackOnly().map(AbortCause::reason).orElse("none");
     }
 
     /** Ends the transaction on another thread, which would abort the connection if it were still in use. */
@@ -117,7 +117,7 @@ class HeldEndsTest {
 
         assertThatThrownBy(work::commit).isInstanceOf(SQLException.class);
 
-        assertThat(initiator.book().rollbackOnly()).isEmpty();
+        assertThat(initiator.branches().rollbackOnly()).isEmpty();
         assertThat(reason(initiator)).isEqualTo("vote-refused");
     }
 

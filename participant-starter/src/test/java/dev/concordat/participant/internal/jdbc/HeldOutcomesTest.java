@@ -38,7 +38,7 @@ class HeldOutcomesTest {
 
         keep(call);
 
-        assertThat(call.book().report().branches()).singleElement().satisfies(entry -> {
+        assertThat(call.branches().report().branches()).singleElement().satisfies(entry -> {
             assertThat(entry.branch()).hasToString("1");
             assertThat(entry.instance()).isEqualTo("i-1");
         });

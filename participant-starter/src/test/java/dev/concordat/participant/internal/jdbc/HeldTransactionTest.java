@@ -55,8 +55,8 @@ class HeldTransactionTest {
         held = new HeldTransaction(all, transaction, line, Duration.ofSeconds(20));
     }
 
-    private HeldWork work(BranchRegistry book, String name) {
-        BranchScope scope = new BranchScope(ID, book, Duration.ofSeconds(20), System::nanoTime);
+    private HeldWork work(BranchRegistry registry, String name) {
+        BranchScope scope = new BranchScope(ID, registry, Duration.ofSeconds(20), System::nanoTime);
         return new HeldWork(scope, new BranchId(name), held, false);
     }
 

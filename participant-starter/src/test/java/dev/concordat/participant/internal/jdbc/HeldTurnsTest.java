@@ -101,9 +101,11 @@ class HeldTurnsTest {
         first.commit();
         bench.begin(initiator).commit();
 
-        initiator.voteStays().forEach(vote -> initiator.book().heldVoted(vote.branch(), vote.vote(), vote.detail()));
+        initiator
+                .voteStays()
+                .forEach(vote -> initiator.branches().heldVoted(vote.branch(), vote.vote(), vote.detail()));
 
-        assertThat(initiator.book().conclusion())
+        assertThat(initiator.branches().conclusion())
                 .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
                         .hasSize(1));
     }
@@ -160,8 +162,8 @@ class HeldTurnsTest {
 
         assertThat(second.get().savepoint()).isNull();
         second.get().commit();
-        later.book().seal();
-        assertThat(later.book().rollbackOnly()).isEmpty();
+        later.branches().seal();
+        assertThat(later.branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -170,9 +172,9 @@ class HeldTurnsTest {
         BranchScope late = HeldBench.initiator(HeldBench.ID, Duration.ofMillis(100));
         assertThatThrownBy(beginElsewhere(late)::get).isInstanceOf(ExecutionException.class);
 
-        late.book().seal();
+        late.branches().seal();
 
-        assertThat(late.book().rollbackOnly()).isPresent();
+        assertThat(late.branches().rollbackOnly()).isPresent();
     }
 
     @Test

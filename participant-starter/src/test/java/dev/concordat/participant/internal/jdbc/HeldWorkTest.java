@@ -51,7 +51,7 @@ class HeldWorkTest {
 
         assertThat(bench.sent).endsWith("savepoint concordat_1", "rollback to savepoint concordat_1");
         assertThat(isOpen()).isTrue();
-        assertThat(second.scope().book().rollbackOnly()).isEmpty();
+        assertThat(second.scope().branches().rollbackOnly()).isEmpty();
     }
 
     @Test
@@ -72,7 +72,7 @@ class HeldWorkTest {
 
         outer.rollBack();
 
-        assertThat(initiator.book().rollbackOnly()).isPresent();
+        assertThat(initiator.branches().rollbackOnly()).isPresent();
         assertThatThrownBy(() -> bench.begin(HeldBench.call("2"))).hasMessageContaining("was rolled back");
     }
 
@@ -80,12 +80,12 @@ class HeldWorkTest {
     void rollbackToASavepointBeforeACallForcesAnAbort() throws SQLException {
         HeldWork outer = bench.begin(initiator);
         outer.uses("rollback to savepoint mine");
-        assertThat(initiator.book().rollbackOnly()).isEmpty();
+        assertThat(initiator.branches().rollbackOnly()).isEmpty();
         keep(HeldBench.call("1"));
 
         outer.uses("rollback to savepoint mine");
 
-        assertThat(initiator.book().rollbackOnly()).isPresent();
+        assertThat(initiator.branches().rollbackOnly()).isPresent();
     }
 
     @Test
@@ -110,7 +110,7 @@ class HeldWorkTest {
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("ended by SQL");
 
-        assertThat(initiator.book().rollbackOnly()).isPresent();
+        assertThat(initiator.branches().rollbackOnly()).isPresent();
         assertThat(isOpen()).isFalse();
     }
 

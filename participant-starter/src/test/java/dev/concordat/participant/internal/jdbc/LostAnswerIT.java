@@ -37,7 +37,7 @@ class LostAnswerIT {
             new DriverManagerDataSource(database.url(), database.user(), database.password());
     private final JdbcTemplate jdbc = new JdbcTemplate(plain);
     private final DeferredCallbacks callbacks = new DeferredCallbacks();
-    private final BranchRegistry book = BranchRegistry.ofInitiator(OWNER.participant(), false);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(OWNER.participant(), false);
 
     @BeforeEach
     void createTables() throws Exception {
@@ -52,14 +52,14 @@ class LostAnswerIT {
 
         assertThat(jdbc.queryForList("select gid from pg_prepared_xacts where database = current_database()"))
                 .hasSize(1);
-        assertThat(book.conclusion()).isInstanceOf(Conclusion.Commit.class);
+        assertThat(registry.conclusion()).isInstanceOf(Conclusion.Commit.class);
     }
 
     @Test
     void aPrepareThatDidNotHappenIsARefusal() {
         assertThatThrownBy(() -> work(false)).isInstanceOf(SQLException.class).hasMessage("connection lost");
 
-        assertThat(book.conclusion())
+        assertThat(registry.conclusion())
                 .isInstanceOfSatisfying(Conclusion.Abort.class, abort -> assertThat(abort.mustBeTold())
                         .isTrue());
     }
@@ -85,7 +85,7 @@ class LostAnswerIT {
                 },
                 enlistment);
         TransactionId id = TransactionId.of(System.currentTimeMillis(), new byte[10]);
-        BranchScope.Binding binding = new BranchScope(id, book, Duration.ofSeconds(30), System::nanoTime).bind();
+        BranchScope.Binding binding = new BranchScope(id, registry, Duration.ofSeconds(30), System::nanoTime).bind();
         try (Connection connection = enlisting.getConnection()) {
             connection.setAutoCommit(false);
             try (Statement statement = connection.createStatement()) {

@@ -76,9 +76,9 @@ public final class PooledService implements AutoCloseable {
     /** Executes {@code sql} through each DataSource in one call of a new global transaction; returns what is prepared. */
     public List<BranchKey> call(String sql, String... dataSources) {
         BranchKey call = newKey("1");
-        BranchRegistry book = BranchRegistry.ofCall(call.branch(), Bench.OWNER.participant());
+        BranchRegistry registry = BranchRegistry.ofCall(call.branch(), Bench.OWNER.participant());
         BranchScope.Binding binding =
-                new BranchScope(call.transaction(), book, Duration.ofMinutes(1), System::nanoTime).bind();
+                new BranchScope(call.transaction(), registry, Duration.ofMinutes(1), System::nanoTime).bind();
         try {
             for (String name : dataSources) {
                 DataSource source = context.getBean(name, DataSource.class);
@@ -88,7 +88,7 @@ public final class PooledService implements AutoCloseable {
         } finally {
             binding.close();
         }
-        return book.prepared().stream()
+        return registry.prepared().stream()
                 .map(branch -> new BranchKey(call.transaction(), branch))
                 .toList();
     }

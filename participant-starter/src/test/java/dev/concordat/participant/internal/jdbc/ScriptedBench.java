@@ -43,7 +43,7 @@ public final class ScriptedBench implements AutoCloseable {
     public boolean autoCommitWrites;
     public final DeferredCallbacks callbacks = spy(new DeferredCallbacks());
     public final HeldTransactions held = new HeldTransactions("i-1", 2, callbacks);
-    public final BranchRegistry book = BranchRegistry.ofInitiator(Bench.OWNER.participant(), false);
+    public final BranchRegistry registry = BranchRegistry.ofInitiator(Bench.OWNER.participant(), false);
     public final ParticipatingDatabase bank;
     public final EnlistingDataSource dataSource;
     public final BranchEnlistment enlistment;
@@ -80,7 +80,7 @@ public final class ScriptedBench implements AutoCloseable {
     }
 
     private BranchScope scope(Duration timeLeft) {
-        return scope(book, timeLeft);
+        return scope(registry, timeLeft);
     }
 
     private BranchScope scope(BranchRegistry branches, Duration timeLeft) {

@@ -50,9 +50,11 @@ class SessionSwitchIT {
         Bench.local(connection, local -> Bench.execute(local, insert));
 
         assertThat(bench.notes()).isEmpty();
-        assertThat(bench.book().prepared()).hasSize(1);
+        assertThat(bench.branches().prepared()).hasSize(1);
         bench.resource()
-                .carryOut(Order.COMMIT, bench.key(bench.book().prepared().get(0).value()));
+                .carryOut(
+                        Order.COMMIT,
+                        bench.key(bench.branches().prepared().get(0).value()));
         assertThat(bench.notes()).containsExactly("a");
     }
 
@@ -86,7 +88,7 @@ class SessionSwitchIT {
         assertThatThrownBy(() -> Bench.execute(connection, "insert into note values ('b')"))
                 .hasMessageContaining("switched to another physical connection");
 
-        assertThat(bench.book().rollbackOnly()).isPresent();
+        assertThat(bench.branches().rollbackOnly()).isPresent();
         writer.commit();
         assertThat(bench.notes()).isEmpty();
     }
@@ -99,7 +101,7 @@ class SessionSwitchIT {
 
         assertThatThrownBy(connection::commit).hasMessageContaining("switched to another physical connection");
 
-        assertThat(bench.book().prepared()).isEmpty();
+        assertThat(bench.branches().prepared()).isEmpty();
         writer.commit();
         assertThat(bench.notes()).isEmpty();
     }

@@ -105,7 +105,7 @@ class StatementsIT {
         } finally {
             binding.close();
         }
-        assertThat(bench.book().conclusion()).isInstanceOf(Conclusion.Nothing.class);
+        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Nothing.class);
     }
 
     @Test
@@ -231,7 +231,7 @@ class StatementsIT {
                 }))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("was ended by SQL");
-        assertThat(bench.book().conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Abort.class);
     }
 
     @Test
@@ -249,7 +249,7 @@ class StatementsIT {
                     }
                 }))
                 .isInstanceOf(BranchRefusedException.class);
-        assertThat(bench.book().conclusion()).isInstanceOf(Conclusion.Abort.class);
+        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Abort.class);
     }
 
     @ParameterizedTest
@@ -280,7 +280,7 @@ class StatementsIT {
             Bench.execute(connection, "select 1 as notify");
         });
         assertThat(bench.prepared()).isEmpty();
-        assertThat(bench.book().conclusion()).isInstanceOf(Conclusion.Nothing.class);
+        assertThat(bench.branches().conclusion()).isInstanceOf(Conclusion.Nothing.class);
     }
 
     @Test

@@ -94,7 +94,7 @@ class AsyncEdgesTest {
 
         scope.awaitTasks();
 
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test

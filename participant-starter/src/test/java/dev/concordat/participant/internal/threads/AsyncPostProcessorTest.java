@@ -103,7 +103,7 @@ class AsyncPostProcessorTest {
         }
 
         scope.awaitTasks();
-        assertThat(scope.book().rollbackOnly()).isEmpty();
+        assertThat(scope.branches().rollbackOnly()).isEmpty();
     }
 
     @Test

@@ -47,7 +47,7 @@ class BranchContextFilterTest {
 
     private static void prepare() {
         BranchScope scope = BranchScope.current().orElseThrow();
-        scope.book().voted(scope.book().openLocal(), Vote.PREPARED);
+        scope.branches().voted(scope.branches().openLocal(), Vote.PREPARED);
     }
 
     private @Nullable String branches() {
@@ -255,7 +255,7 @@ class BranchContextFilterTest {
     void refusalForRolledBackWorkIncludesTheHandledException() throws Exception {
         serve(HEADER, (received, answer) -> {
             BranchScope scope = BranchScope.current().orElseThrow();
-            scope.book().rolledBack(scope.book().openLocal(), new LocalWork("Accounts.debit", false));
+            scope.branches().rolledBack(scope.branches().openLocal(), new LocalWork("Accounts.debit", false));
             received.setAttribute(
                     "org.springframework.web.servlet.DispatcherServlet.EXCEPTION",
                     new IllegalStateException("no money"));

@@ -30,9 +30,12 @@ import org.slf4j.LoggerFactory;
 /** Tests the content of a response's branches header. */
 class BranchesAnswerTest {
 
-    private final BranchRegistry book = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
+    private final BranchRegistry registry = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
     private final BranchScope scope = new BranchScope(
-            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), book, Duration.ofMillis(300), System::nanoTime);
+            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
+            registry,
+            Duration.ofMillis(300),
+            System::nanoTime);
     private final List<String> withdrawn = new ArrayList<>();
     private Set<String> gone = Set.of();
     private final BranchesAnswer answer = answer(false);
@@ -50,7 +53,9 @@ class BranchesAnswerTest {
 
             @Override
             public void end(End how) {
-                assertThat(book.isSealed()).as("nothing joins what has ended").isTrue();
+                assertThat(registry.isSealed())
+                        .as("nothing joins what has ended")
+                        .isTrue();
                 ends.add(how);
             }
         });
@@ -74,7 +79,7 @@ class BranchesAnswerTest {
     }
 
     private void prepare() {
-        book.voted(book.openLocal(), Vote.PREPARED);
+        registry.voted(registry.openLocal(), Vote.PREPARED);
     }
 
     private static List<String> votes(BranchesHeader header) {
@@ -135,7 +140,7 @@ class BranchesAnswerTest {
     @Test
     void heldWorkIsFullyUndoneIfTheTransactionIsRollbackOnly() {
         prepare();
-        book.setRollbackOnly("requested", "no room");
+        registry.setRollbackOnly("requested", "no room");
 
         assertThat(votes(answer.header(false, 200, null))).containsExactly("1 REFUSED");
         assertThat(ends).containsExactly(HeldEnlistment.End.ABORTED);
@@ -152,8 +157,8 @@ class BranchesAnswerTest {
 
     @Test
     void refusalForRolledBackWorkIncludesTheFailure() {
-        BranchId local = book.openLocal();
-        book.rolledBack(local, new LocalWork("Accounts.debit", false));
+        BranchId local = registry.openLocal();
+        registry.rolledBack(local, new LocalWork("Accounts.debit", false));
 
         assertThat(answer.header(false, 200, "java.lang.IllegalStateException: no money")
                         .format())
@@ -165,7 +170,7 @@ class BranchesAnswerTest {
         handOver();
 
         assertThat(votes(answer.header(false, 200, null))).containsExactly("1 REFUSED");
-        assertThat(book.rollbackOnly())
+        assertThat(registry.rollbackOnly())
                 .hasValueSatisfying(doom -> assertThat(doom.reason()).isEqualTo("unfinished-work"));
     }
 
@@ -180,7 +185,7 @@ class BranchesAnswerTest {
 
     @Test
     void aRedirectThatLosesNothingMayBeSent() {
-        book.voted(book.openLocal(), Vote.READ_ONLY);
+        registry.voted(registry.openLocal(), Vote.READ_ONLY);
 
         assertThat(answer.mustNotRedirect(302)).isFalse();
     }
@@ -198,7 +203,7 @@ class BranchesAnswerTest {
         handOver();
 
         assertThat(answer.mustNotRedirect(302)).isTrue();
-        assertThat(book.rollbackOnly())
+        assertThat(registry.rollbackOnly())
                 .hasValueSatisfying(doom -> assertThat(doom.reason()).isEqualTo("unfinished-work"));
     }
 

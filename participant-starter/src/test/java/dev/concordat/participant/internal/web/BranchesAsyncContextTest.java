@@ -29,9 +29,12 @@ import org.springframework.web.context.request.ServletWebRequest;
 /** Tests responses that are produced on other threads. */
 class BranchesAsyncContextTest {
 
-    private final BranchRegistry book = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
+    private final BranchRegistry registry = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("bank"));
     private final BranchScope scope = new BranchScope(
-            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), book, Duration.ofSeconds(20), System::nanoTime);
+            TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]),
+            registry,
+            Duration.ofSeconds(20),
+            System::nanoTime);
     private final MockHttpServletResponse response = new MockHttpServletResponse();
     private final BranchesAnswer answer = new BranchesAnswer(scope, Withdrawal.NONE, true);
     private final BranchesResponse branches = new BranchesResponse(response, scope, answer, false);
@@ -48,7 +51,7 @@ class BranchesAsyncContextTest {
 
     @Test
     void aCompletionSendsTheVotesAndTheBodyFirst() throws IOException {
-        book.voted(book.openLocal(), Vote.PREPARED);
+        registry.voted(registry.openLocal(), Vote.PREPARED);
         branches.getWriter().write("done");
         Mockito.doAnswer(call ->
                         assertThat(response.getHeader(BranchesHeader.NAME)).contains("prepared"))

@@ -11,7 +11,6 @@ import dev.concordat.participant.internal.branch.RegisteredBranch.Voted;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
-import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
 import java.util.Collection;
@@ -26,11 +25,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the branches that one context has opened and their states, from which the branch list is built. Once
  * {@linkplain #seal() sealed}, the registry accepts no more work, so no branch can join after the decision.
- * Thread-safe.
+ * Thread-safe: it is the lock for its parts, which interpret responses, track missing work and build the lists.
  */
 public final class BranchRegistry {
-
-    private static final String LEFT_OUT_SUFFIX = ".x";
 
     private final @Nullable BranchId own;
     private final BranchNames names;
@@ -39,22 +36,20 @@ public final class BranchRegistry {
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
     private final Set<BranchId> locals = new LinkedHashSet<>();
     private final HeldBranches held = new HeldBranches();
+    private final AbortCauses causes = new AbortCauses();
+    private final CallResponses responses = new CallResponses(branches, held, causes);
+    private final MissingWork missingWork;
 
-    /** Rolled-back work that has not been retried successfully, whether or not it became a branch. */
-    private final Set<LocalWork> missed = new LinkedHashSet<>();
-
-    private @Nullable AbortCause abortCause;
-    private @Nullable AbortCause fatalCause;
-    private @Nullable String note;
     private Runnable opening = () -> {};
     private int standing;
-    private boolean leftOutBelow;
+    private boolean decisionRequired;
     private boolean sealed;
 
     private BranchRegistry(@Nullable BranchId own, ParticipantName self, boolean toleratesLostCalls) {
         this.own = own;
         this.names = new BranchNames(own);
         this.self = self;
+        this.missingWork = new MissingWork(self, branches);
         this.toleratesLostCalls = toleratesLostCalls;
     }
 
@@ -184,8 +179,8 @@ public final class BranchRegistry {
             close(branch, new Missing(work, "vote-refused", cause, true));
         } else {
             close(branch, new Voted(self, vote));
-            stands(vote);
-            makesGoodFor(work);
+            count(vote);
+            missingWork.replaceBy(work);
         }
     }
 
@@ -199,18 +194,10 @@ public final class BranchRegistry {
         }
     }
 
-    private void stands(@Nullable Vote vote) {
+    private void count(@Nullable Vote vote) {
         if (vote != Vote.READ_ONLY) {
             standing++;
         }
-    }
-
-    private void makesGoodFor(LocalWork work) {
-        missed.removeIf(earlier -> earlier.isRepeatedBy(work));
-        branches.replaceAll((name, state) ->
-                state instanceof Missing missing && missing.work().isRepeatedBy(work)
-                        ? noLongerMissed(missing)
-                        : state);
     }
 
     /**
@@ -220,9 +207,9 @@ public final class BranchRegistry {
      */
     public synchronized void joined(BranchId branch, BranchId holding, String instance, LocalWork work) {
         close(branch, new Joined());
-        stands(null);
-        makesGoodFor(work);
-        held.joined(holding, self, instance).ifPresent(this::setRollbackOnly);
+        count(null);
+        missingWork.replaceBy(work);
+        held.joined(holding, self, instance).ifPresent(causes::add);
     }
 
     /**
@@ -252,8 +239,8 @@ public final class BranchRegistry {
 
     /** Like {@link #rolledBack(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
     public synchronized void rolledBack(LocalWork work) {
-        if (!sealed && !work.mayBeMissed()) {
-            missed.add(work);
+        if (!sealed) {
+            missingWork.add(work);
         }
     }
 
@@ -270,18 +257,14 @@ public final class BranchRegistry {
 
     /** Whether there is rolled-back work that a later retry may still replace. */
     public synchronized boolean misses() {
-        return !missed.isEmpty();
+        return !missingWork.isEmpty();
     }
 
     /** Records the commit of a local transaction that may not have become a branch. */
     public synchronized void succeeded(LocalWork work) {
         if (!sealed) {
-            makesGoodFor(work);
+            missingWork.replaceBy(work);
         }
-    }
-
-    private RegisteredBranch noLongerMissed(Missing missing) {
-        return missing.mayBePrepared() ? new LeftOut(self) : new RolledBack();
     }
 
     /**
@@ -290,27 +273,9 @@ public final class BranchRegistry {
      * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
     public synchronized void answered(BranchId call, BranchesHeader header) {
-        checkBelow(call, header);
+        CallResponses.checkBelow(call, header);
         close(call, new Answered());
-        for (Entry entry : header.branches()) {
-            if (entry.isLeftOut()) {
-                leftOutBelow = true;
-                continue;
-            }
-            Vote vote = entry.vote();
-            stands(vote);
-            if (vote == null) {
-                held.heard(entry).ifPresent(this::setRollbackOnly);
-                continue;
-            }
-            branches.put(entry.branch(), new Voted(entry.participant(), vote));
-            if (entry.vote() == Vote.REFUSED) {
-                setRollbackOnly(
-                        "vote-refused",
-                        "branch " + entry.branch() + " of " + entry.participant() + " refused"
-                                + (entry.cause() == null ? "" : ": " + entry.cause()));
-            }
-        }
+        standing += responses.succeeded(header);
     }
 
     /**
@@ -320,27 +285,9 @@ public final class BranchRegistry {
      * @throws IllegalArgumentException if one of them is neither the call's branch nor nested under it
      */
     public synchronized void failed(BranchId call, BranchesHeader header) {
-        checkBelow(call, header);
+        CallResponses.checkBelow(call, header);
         close(call, new Answered());
-        for (Entry entry : header.branches()) {
-            leftOutBelow |= entry.isLeftOut();
-            if (entry.vote() == null) {
-                held.failed(entry).ifPresent(this::setRollbackOnly);
-            } else if (entry.vote() != Vote.READ_ONLY) {
-                branches.put(entry.branch(), new LeftOut(entry.participant()));
-            }
-        }
-    }
-
-    private static void checkBelow(BranchId call, BranchesHeader header) {
-        for (Entry entry : header.branches()) {
-            String name = entry.branch().value();
-            // A held branch keeps the id of the call that began it, which may be an earlier call.
-            boolean isBelow = name.equals(call.value()) || name.startsWith(call.value() + ".");
-            if (entry.vote() != null && !isBelow) {
-                throw new IllegalArgumentException("branch " + name + " is not part of the call " + call);
-            }
-        }
+        responses.failed(header);
     }
 
     /** Records that a call ended without a usable response. */
@@ -369,18 +316,12 @@ public final class BranchRegistry {
      * coordinators. A callee reports this like a prepared branch that it cannot name.
      */
     public synchronized void requireDecision() {
-        leftOutBelow = true;
+        decisionRequired = true;
     }
 
     /** Marks the transaction rollback-only. The first reason is kept. */
     public synchronized void setRollbackOnly(String reason, String detail) {
-        setRollbackOnly(new AbortCause(reason, detail));
-    }
-
-    private void setRollbackOnly(AbortCause why) {
-        if (abortCause == null) {
-            abortCause = why;
-        }
+        causes.add(reason, detail);
     }
 
     /**
@@ -388,25 +329,22 @@ public final class BranchRegistry {
      * cannot treat this call as failed and commit without it. The first cause is kept.
      */
     public synchronized void setFatal(AbortCause cause) {
-        setRollbackOnly(cause);
-        if (fatalCause == null) {
-            fatalCause = cause;
-        }
+        causes.addFatal(cause);
     }
 
     /** Returns the cause that the response must pass to the caller, if {@link #setFatal} was called. */
     public synchronized Optional<AbortCause> fatalCause() {
-        return Optional.ofNullable(fatalCause);
+        return causes.fatal();
     }
 
     /** Records a human-readable problem, which is added to the abort message if work is missing at the end. */
     public synchronized void note(String problem) {
-        note = problem;
+        missingWork.note(problem);
     }
 
     /** Returns the reason why the transaction is rollback-only, if it is. */
     public synchronized Optional<AbortCause> rollbackOnly() {
-        return Optional.ofNullable(abortCause);
+        return causes.first();
     }
 
     /** Whether the registry accepts no more work. */
@@ -430,7 +368,7 @@ public final class BranchRegistry {
      */
     public synchronized void seal() {
         if (list().exceedsBranchLimit()) {
-            setRollbackOnly(ExceededLimit.branches());
+            causes.add(ExceededLimit.branches());
         }
         if (!held.isEmpty() && branches.values().stream().anyMatch(Lost.class::isInstance)) {
             setRollbackOnly(
@@ -438,33 +376,19 @@ public final class BranchRegistry {
                     "a call ended without a usable response, and it may have written in a"
                             + " held local transaction, from which its work cannot be removed");
         }
-        branches.forEach((branch, state) -> {
-            if (state instanceof Open) {
-                setRollbackOnly("still-open", "branch " + branch + " had not ended when the transaction did");
-            } else if (state instanceof Missing missing) {
-                setRollbackOnly(missing.reason(), "branch " + branch + " of " + self + ": " + missing.describe(note));
-            }
-        });
-        missed.stream()
-                .map(Missing::rolledBack)
-                .forEach(missing -> setRollbackOnly(missing.reason(), self + ": " + missing.describe(note)));
+        missingWork.reportTo(causes);
         sealed = true;
     }
 
     /** Seals the registry and returns the header that a participant sends to its caller in a successful response. */
     public synchronized BranchesHeader report() {
         seal();
-        List<Entry> entries = list().entries();
-        if (abortCause != null && own != null) {
-            BranchId mine = own;
-            entries.removeIf(entry -> entry.branch().equals(mine));
-            // Only this entry carries the cause, because the header size is limited.
-            String cause = branches.get(mine) instanceof Missing missing ? missing.describe(note) : abortCause.detail();
-            entries.add(0, Entry.refused(mine, self, cause));
-        } else if (list().hasUnlisted() && entries.stream().allMatch(entry -> entry.vote() == Vote.READ_ONLY)) {
-            noteLeftOut(entries);
-        }
-        return new BranchesHeader(entries);
+        String refusal = causes.first()
+                .map(cause -> own != null && branches.get(own) instanceof Missing missing
+                        ? missingWork.describe(missing)
+                        : cause.detail())
+                .orElse(null);
+        return new BranchReport(own, list()).ofSuccess(refusal);
     }
 
     /** Returns this context's local branches that are prepared. */
@@ -483,25 +407,13 @@ public final class BranchRegistry {
      */
     public synchronized BranchesHeader reportFailure(Collection<BranchId> gone) {
         seal();
-        List<Entry> entries = list().leftBehind(gone);
-        if (entries.isEmpty() && list().hasUnnamed()) {
-            noteLeftOut(entries);
-        }
-        return new BranchesHeader(entries);
-    }
-
-    /** Without the notice, an initiator that knows no branch would request no decision, and the locks would wait for the timeout. */
-    private void noteLeftOut(List<Entry> entries) {
-        // A callee names its branches with numbers and with tags, which are longer.
-        if (own != null && own.value().length() + LEFT_OUT_SUFFIX.length() <= BranchId.MAX_LENGTH) {
-            entries.add(Entry.leftOut(new BranchId(own.value() + LEFT_OUT_SUFFIX), self));
-        }
+        return new BranchReport(own, list()).ofFailure(gone);
     }
 
     /** Seals the registry and determines how the initiator completes the transaction. */
     public synchronized Conclusion conclusion() {
         seal();
-        return list().conclusion(abortCause);
+        return list().conclusion(causes.first().orElse(null));
     }
 
     /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */
@@ -510,6 +422,6 @@ public final class BranchRegistry {
     }
 
     private BranchList list() {
-        return new BranchList(self, branches, held, leftOutBelow);
+        return new BranchList(self, branches, held, decisionRequired || responses.hasLeftOut());
     }
 }

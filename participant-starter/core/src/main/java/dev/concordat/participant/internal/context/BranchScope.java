@@ -39,7 +39,7 @@ public final class BranchScope {
     private static final TransactionId UNDISCLOSED = TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]);
 
     private final TransactionId transaction;
-    private final BranchRegistry book;
+    private final BranchRegistry registry;
     private final LongSupplier nanos;
     private final long deadline;
     private final PrepareMode prepare;
@@ -55,34 +55,34 @@ public final class BranchScope {
     private volatile boolean hasLocked;
 
     /** Creates a scope whose participants prepare when their calls return. */
-    public BranchScope(TransactionId transaction, BranchRegistry book, Duration timeLeft, LongSupplier nanos) {
-        this(transaction, book, timeLeft, nanos, PrepareMode.ON_RETURN);
+    public BranchScope(TransactionId transaction, BranchRegistry registry, Duration timeLeft, LongSupplier nanos) {
+        this(transaction, registry, timeLeft, nanos, PrepareMode.ON_RETURN);
     }
 
     /** Creates a scope that times out after {@code timeLeft}; {@code nanos} is a monotonic clock. */
     public BranchScope(
             TransactionId transaction,
-            BranchRegistry book,
+            BranchRegistry registry,
             Duration timeLeft,
             LongSupplier nanos,
             PrepareMode prepare) {
-        this(transaction, book, timeLeft, nanos, prepare, OwningCluster.STANDARD);
+        this(transaction, registry, timeLeft, nanos, prepare, OwningCluster.STANDARD);
     }
 
     /** Creates the scope of a transaction that the given cluster decides. */
     public BranchScope(
             TransactionId transaction,
-            BranchRegistry book,
+            BranchRegistry registry,
             Duration timeLeft,
             LongSupplier nanos,
             PrepareMode prepare,
             OwningCluster cluster) {
-        this(transaction, book, timeLeft, nanos, prepare, cluster, false);
+        this(transaction, registry, timeLeft, nanos, prepare, cluster, false);
     }
 
     private BranchScope(
             TransactionId transaction,
-            BranchRegistry book,
+            BranchRegistry registry,
             Duration timeLeft,
             LongSupplier nanos,
             PrepareMode prepare,
@@ -92,11 +92,11 @@ public final class BranchScope {
         this.cluster = cluster;
         this.echo = new ClusterEcho(cluster);
         this.transaction = transaction;
-        this.book = book;
+        this.registry = registry;
         this.nanos = nanos;
         this.deadline = nanos.getAsLong() + timeLeft.toNanos();
         this.prepare = prepare;
-        book.whenOpening(ContextSnapshot::worksOnThisThread);
+        registry.whenOpening(ContextSnapshot::worksOnThisThread);
     }
 
     /**
@@ -105,8 +105,9 @@ public final class BranchScope {
      */
     public static BranchScope readOnly(Duration timeLeft, LongSupplier nanos) {
         // Neither name is ever sent or stored.
-        BranchRegistry book = BranchRegistry.ofCall(new BranchId("0"), new ParticipantName("unlisted"));
-        return new BranchScope(UNDISCLOSED, book, timeLeft, nanos, PrepareMode.ON_RETURN, OwningCluster.STANDARD, true);
+        BranchRegistry registry = BranchRegistry.ofCall(new BranchId("0"), new ParticipantName("unlisted"));
+        return new BranchScope(
+                UNDISCLOSED, registry, timeLeft, nanos, PrepareMode.ON_RETURN, OwningCluster.STANDARD, true);
     }
 
     /** Returns the scope that is bound to the current thread, if any. */
@@ -124,7 +125,7 @@ public final class BranchScope {
         }
         WeakReference<BranchScope> origin = Binding.origin();
         BranchScope scope = origin == null ? null : origin.get();
-        return scope == null || scope.book.isSealed() ? Optional.empty() : Optional.of(scope);
+        return scope == null || scope.registry.isSealed() ? Optional.empty() : Optional.of(scope);
     }
 
     /**
@@ -140,7 +141,7 @@ public final class BranchScope {
                 throw scope.rejectWrite("thread '" + thread + "' tried to write", null);
             }
             StrayThreadException refused = new StrayThreadException(scope.transaction, thread);
-            scope.book.setRollbackOnly("stray-thread", String.valueOf(refused.getMessage()));
+            scope.registry.setRollbackOnly("stray-thread", String.valueOf(refused.getMessage()));
             throw refused;
         });
     }
@@ -157,7 +158,7 @@ public final class BranchScope {
 
     /** Whether a local transaction or a call has run in this scope. */
     public boolean wasUsed() {
-        return hasRead || !book.isEmpty();
+        return hasRead || !registry.isEmpty();
     }
 
     /**
@@ -168,7 +169,7 @@ public final class BranchScope {
      * @return the exception to throw
      */
     public BranchRefusedException rejectWrite(String what, @Nullable Throwable cause) {
-        book.setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, what));
+        registry.setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, what));
         return new BranchRefusedException(transaction, explainRejection(what), cause);
     }
 
@@ -201,8 +202,12 @@ public final class BranchScope {
     }
 
     /** Returns the registry of this scope's branches. */
-    public BranchRegistry book() {
-        return book;
+    public BranchRegistry branches() {
+        return registry;
+    }
+
+    BranchRegistry book() {
+        return registry;
     }
 
     /** Returns the time until the deadline, never negative. */
@@ -311,7 +316,7 @@ public final class BranchScope {
                     .limit(NAMED)
                     .map(ContextSnapshot::describe)
                     .collect(Collectors.joining(", "));
-            book.setRollbackOnly(
+            registry.setRollbackOnly(
                     "unfinished-work",
                     "tasks on other threads were still running when the transaction timed out (" + unfinished.size()
                             + " in total): " + named

@@ -171,7 +171,7 @@ public final class ContextSnapshot {
                     unheard);
             return;
         }
-        scope.book()
+        scope.branches()
                 .setRollbackOnly(
                         "failed-work",
                         "a task on another thread failed, and no caller waits for its result: " + from + ": " + unheard

@@ -51,7 +51,7 @@ public final class RequiresNew {
      * has no control over how this service declares its methods.
      */
     public static boolean isOfCall(@Nullable BranchScope scope) {
-        return scope != null && scope.book().own().isPresent();
+        return scope != null && scope.branches().own().isPresent();
     }
 
     /** Restores the previous mark when closed. Close it on the thread that created it. */

@@ -188,7 +188,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
             return callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             if (options.abortsOn(thrown)) {
-                BranchScope.current().ifPresent(scope -> scope.book()
+                BranchScope.current().ifPresent(scope -> scope.branches()
                         .setRollbackOnly(
                                 "requested",
                                 "joined work failed: " + thrown.getClass().getName()));

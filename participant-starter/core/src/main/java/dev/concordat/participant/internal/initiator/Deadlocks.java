@@ -22,9 +22,12 @@ final class Deadlocks {
                 && aborted.transaction().equals(scope.transaction())) {
             throw new GlobalDeadlockException(aborted);
         }
-        scope.book().fatalCause().filter(cause -> cause.reason().equals(REASON)).ifPresent(cause -> {
-            throw new GlobalDeadlockException(
-                    new GlobalTransactionAbortedException(scope.transaction(), REASON, cause.detail(), failure));
-        });
+        scope.branches()
+                .fatalCause()
+                .filter(cause -> cause.reason().equals(REASON))
+                .ifPresent(cause -> {
+                    throw new GlobalDeadlockException(new GlobalTransactionAbortedException(
+                            scope.transaction(), REASON, cause.detail(), failure));
+                });
     }
 }

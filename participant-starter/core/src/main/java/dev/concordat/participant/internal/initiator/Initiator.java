@@ -76,7 +76,7 @@ final class Initiator {
                             + " suspends the local transaction and commits independently of it");
         }
         Duration timeout = options.timeout() == null ? settings.timeout() : options.timeout();
-        BranchRegistry book = BranchRegistry.ofInitiator(settings.participant(), options.tolerateLostCalls());
+        BranchRegistry registry = BranchRegistry.ofInitiator(settings.participant(), options.tolerateLostCalls());
         TransactionId id = ids.next();
         LOG.debug("Global transaction begun, transaction={}, name={}", id, options.name());
         PrepareMode prepare =
@@ -87,20 +87,21 @@ final class Initiator {
                 };
         boolean locking = !options.locks().isEmpty() || options.lockWait() != null;
         return new BranchScope(
-                id, book, timeout, System::nanoTime, prepare, locking ? clusters.home() : clusters.choose(id));
+                id, registry, timeout, System::nanoTime, prepare, locking ? clusters.home() : clusters.choose(id));
     }
 
     /** Returns only if everything is committed, or there was nothing to commit. */
     void complete(BranchScope scope) {
         scope.awaitTasks();
         if (scope.timeLeft().isZero()) {
-            scope.book().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
+            scope.branches().setRollbackOnly(AbortReason.DEADLINE_PASSED.wireName(), "it timed out before the commit");
         }
-        if (scope.book().rollbackOnly().isEmpty()) {
+        if (scope.branches().rollbackOnly().isEmpty()) {
             // Prepare the branches that this process holds, so that they need no voting round.
-            scope.voteStays().forEach(voted -> scope.book().heldVoted(voted.branch(), voted.vote(), voted.detail()));
+            scope.voteStays()
+                    .forEach(voted -> scope.branches().heldVoted(voted.branch(), voted.vote(), voted.detail()));
         }
-        Conclusion conclusion = scope.book().conclusion();
+        Conclusion conclusion = scope.branches().conclusion();
         scope.endStays(conclusion instanceof Conclusion.Abort ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
         abortMisplaced(scope);
         carryOut(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(conclusion) : CompletionPlan.of(conclusion));
@@ -108,12 +109,12 @@ final class Initiator {
 
     /** Aborts after the work has failed. Never throws, because the caller must see the work's own exception. */
     void abandon(BranchScope scope, Throwable cause) {
-        scope.book()
+        scope.branches()
                 .setRollbackOnly(
                         AbortReason.REQUESTED.wireName(),
                         "the initiator's work failed: " + cause.getClass().getName());
         scope.endStays(HeldEnlistment.End.ABORTED);
-        Conclusion conclusion = scope.book().conclusion();
+        Conclusion conclusion = scope.branches().conclusion();
         abortMisplaced(scope);
         if (CompletionPlan.of(conclusion) instanceof CompletionPlan.Step.Abort abort) {
             try {
@@ -128,7 +129,7 @@ final class Initiator {
 
     /** Releases the locks of branches that were prepared under another cluster. Such a branch has made the transaction rollback-only. */
     private void abortMisplaced(BranchScope scope) {
-        if (scope.book().rollbackOnly().isEmpty()) {
+        if (scope.branches().rollbackOnly().isEmpty()) {
             return;
         }
         scope.echo().misplaced(clusters.defaultCluster().id()).forEach((id, branches) -> clusters.find(id)

@@ -91,7 +91,7 @@ public final class BranchEnlistment {
         try {
             return open(scope, connection, driver, own);
         } catch (BranchRefusedException refused) {
-            scope.book().refused();
+            scope.branches().refused();
             throw refused;
         }
     }
@@ -125,10 +125,10 @@ public final class BranchEnlistment {
 
     private BranchTransaction transaction(
             BranchScope scope, Home.At home, DriverView driver, boolean readOnly, SlotGate.Slot slot) {
-        BranchKey key = scope.key(BranchTransaction.open(scope.book(), home.tag()));
+        BranchKey key = scope.key(BranchTransaction.open(scope.branches(), home.tag()));
         BranchSettings now = settings.get();
         return new BranchTransaction(
-                scope.book(),
+                scope.branches(),
                 new BranchStart(
                         now.owner(),
                         key,
@@ -149,7 +149,7 @@ public final class BranchEnlistment {
                 .claim(
                         home.reached().database(),
                         scope.transaction(),
-                        scope.book().before(),
+                        scope.branches().before(),
                         scope.timeLeft());
     }
 
@@ -163,7 +163,7 @@ public final class BranchEnlistment {
             return at;
         }
         String reason = ((Home.Nowhere) home).reason();
-        scope.book().setRollbackOnly("vote-refused", reason);
+        scope.branches().setRollbackOnly("vote-refused", reason);
         throw new BranchRefusedException(scope.transaction(), reason, null);
     }
 

@@ -36,12 +36,12 @@ final class BranchTransaction {
     record Site(PreparedBranches branches, @Nullable String tag, boolean replica) {}
 
     /** The key of {@code start} has the id that {@link #open} assigned in {@code book}. */
-    BranchTransaction(BranchRegistry book, BranchStart start, Site site, SlotGate.Slot slot) {
+    BranchTransaction(BranchRegistry registry, BranchStart start, Site site, SlotGate.Slot slot) {
         this.start = start;
         this.site = site;
         this.givenOut = site.tag() == null
                 ? null
-                : book.givenOut(start.key().branch(), site.tag())
+                : registry.givenOut(start.key().branch(), site.tag())
                         .map(start.key()::withBranch)
                         .orElse(null);
         this.open = site.branches().store().open(start);
@@ -50,8 +50,8 @@ final class BranchTransaction {
     }
 
     /** Assigns a branch id to the local transaction that begins in this scope. */
-    static BranchId open(BranchRegistry book, @Nullable String tag) {
-        return tag == null ? book.openLocal() : book.openLocalIn(tag);
+    static BranchId open(BranchRegistry registry, @Nullable String tag) {
+        return tag == null ? registry.openLocal() : registry.openLocalIn(tag);
     }
 
     BranchKey key() {

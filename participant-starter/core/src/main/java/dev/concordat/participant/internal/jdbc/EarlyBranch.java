@@ -39,7 +39,7 @@ final class EarlyBranch extends LocalBranch {
             transaction.work().begin(connection);
         } catch (SQLException | RuntimeException e) {
             transaction.isOver();
-            scope.book().voted(name, Vote.REFUSED, LocalWorks.current(), "it could not be started: " + e);
+            scope.branches().voted(name, Vote.REFUSED, LocalWorks.current(), "it could not be started: " + e);
             throw e;
         }
         return new EarlyBranch(scope, name, transaction, connection, callbacks);
@@ -57,7 +57,7 @@ final class EarlyBranch extends LocalBranch {
             setRollbackOnly();
         }
         LocalWork work = LocalWorks.current();
-        scope().book().voted(name(), ended.vote(), work, "it could not be prepared: " + ended.problem());
+        scope().branches().voted(name(), ended.vote(), work, "it could not be prepared: " + ended.problem());
         if (ended.vote() != Vote.PREPARED) {
             raise(ended.problem());
             return;
@@ -99,7 +99,7 @@ final class EarlyBranch extends LocalBranch {
                     transaction().work().rollBack(connection);
                 } finally {
                     transaction().isOver();
-                    scope().book().leftAfterReading(name());
+                    scope().branches().leftAfterReading(name());
                 }
             }
         }

@@ -110,7 +110,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         own.close();
         if (written) {
             BranchScope scope = BranchScope.current().orElseThrow();
-            scope.book().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
+            scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
             throw Refusals.unseenInConversation(scope.transaction());
         }
     }
@@ -184,7 +184,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
         if (began.isSessionOf(delegate())) {
             return;
         }
-        current.scope().book().setRollbackOnly("vote-refused", "the driver switched its physical connection");
+        current.scope().branches().setRollbackOnly("vote-refused", "the driver switched its physical connection");
         began.rollBack();
         enlistment.driver(delegate()).rollBack();
         throw Refusals.sessionSwitched(current.key().transaction());

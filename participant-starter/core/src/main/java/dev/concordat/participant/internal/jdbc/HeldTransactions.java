@@ -112,17 +112,17 @@ public final class HeldTransactions implements AutoCloseable {
             there.checkSession(own.session());
             boolean onlyReads = own.isDeclaredReadOnly();
             own.giveBack();
-            HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.book(), tag), there, onlyReads);
+            HeldWork work = new HeldWork(scope, BranchTransaction.open(scope.branches(), tag), there, onlyReads);
             try {
                 there.begin(work);
                 return work;
             } catch (SQLException | RuntimeException e) {
                 if (!there.isForgotten()) {
-                    scope.book().voted(work.name(), Vote.REFUSED);
+                    scope.branches().voted(work.name(), Vote.REFUSED);
                     throw e;
                 }
                 // The call that began the held transaction rolled it back while this work waited, so no work is lost.
-                scope.book().rolledBack(work.name(), NOT_BEGUN);
+                scope.branches().rolledBack(work.name(), NOT_BEGUN);
             }
         }
     }
@@ -159,7 +159,7 @@ public final class HeldTransactions implements AutoCloseable {
             held.begin(work);
         } catch (SQLException | RuntimeException e) {
             held.end("it could not be started: " + e.getMessage());
-            scope.book().voted(work.name(), Vote.REFUSED);
+            scope.branches().voted(work.name(), Vote.REFUSED);
             throw e;
         }
         return work;

@@ -151,7 +151,7 @@ final class HeldTurns {
     }
 
     private static Worker workerOf(BranchScope scope) {
-        return new Worker(scope.book().own().orElse(null));
+        return new Worker(scope.branches().own().orElse(null));
     }
 
     /** Returns the number of nested calls and nested units of work that have succeeded. */

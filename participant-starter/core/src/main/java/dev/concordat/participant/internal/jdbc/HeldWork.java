@@ -112,7 +112,7 @@ final class HeldWork extends LocalBranch {
      */
     void goesBack() {
         if (held.keptInside() != keptInsideBefore) {
-            scope().book()
+            scope().branches()
                     .setRollbackOnly(
                             "undone-inner-work",
                             "the local transaction of branch " + name()
@@ -159,7 +159,7 @@ final class HeldWork extends LocalBranch {
     @Override
     BranchRefusedException endedElsewhere() {
         if (held.isOver()) {
-            scope().book().voted(name(), Vote.REFUSED);
+            scope().branches().voted(name(), Vote.REFUSED);
             return held.refused();
         }
         held.end("it was ended by SQL");
@@ -173,10 +173,10 @@ final class HeldWork extends LocalBranch {
             held.keep(this);
         } catch (SQLException | RuntimeException e) {
             goesBack();
-            scope().book().voted(name(), Vote.REFUSED, LocalWorks.current(), "it could not be kept: " + e);
+            scope().branches().voted(name(), Vote.REFUSED, LocalWorks.current(), "it could not be kept: " + e);
             throw e;
         }
-        scope().book().joined(name(), key().branch(), held.instance(), LocalWorks.current());
+        scope().branches().joined(name(), key().branch(), held.instance(), LocalWorks.current());
         held.defer(this);
     }
 

@@ -106,18 +106,18 @@ abstract class LocalBranch {
     BranchRefusedException endedElsewhere() {
         transaction.isOver();
         setRollbackOnly();
-        scope.book().voted(name, Vote.REFUSED);
+        scope.branches().voted(name, Vote.REFUSED);
         return Refusals.endedElsewhere(key());
     }
 
     final void setRollbackOnly() {
-        scope.book()
+        scope.branches()
                 .setRollbackOnly(
                         "ended-elsewhere", "the local transaction of branch " + key().branch() + " was ended by SQL");
     }
 
     final void isRolledBack() {
-        scope.book().rolledBack(name, LocalWorks.current());
+        scope.branches().rolledBack(name, LocalWorks.current());
     }
 
     /** Rethrows the failure, if any, of the operation that the application requested. */

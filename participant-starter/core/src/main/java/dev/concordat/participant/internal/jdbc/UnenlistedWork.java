@@ -67,7 +67,7 @@ final class UnenlistedWork {
     /** Called after a statement has succeeded. */
     void succeeded(boolean written) {
         if (autoCommitIn != null && guard.wasSwitchedOff()) {
-            autoCommitIn.book().setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
+            autoCommitIn.branches().setRollbackOnly("auto-commit-write", "the read-only mode was switched off by SQL");
             throw Refusals.writesOutside(autoCommitIn.transaction(), null);
         }
         if (written && BranchScope.current().isEmpty()) {

@@ -46,12 +46,12 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
                     "The lock " + locks + " belongs to the default cluster, but transaction " + scope.transaction()
                             + " belongs to another. Set locks or lockWait where the transaction begins, which makes it run in the default cluster");
         }
-        if (scope.book().isSealed()) {
+        if (scope.branches().isSealed()) {
             throw new IllegalTransactionStateException("Transaction " + scope.transaction()
                     + " has ended in this service, so it cannot acquire the lock " + locks);
         }
         // The request begins the transaction at the coordinators even if it fails.
-        scope.book().requireDecision();
+        scope.branches().requireDecision();
         Duration wait = Collections.min(List.of(Objects.requireNonNullElse(maxWait, defaultWait), scope.timeLeft()));
         LockClient.Reply reply = send(scope, locks, wait);
         switch (reply.problem()) {
@@ -61,7 +61,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
                         "Global transaction " + scope.transaction() + " could not acquire the lock " + locks
                                 + " within " + wait.toMillis() + " ms: " + reply.detail());
             case "transaction-aborted" -> {
-                scope.book().setFatal(new AbortCause(reply.reason(), reply.detail()));
+                scope.branches().setFatal(new AbortCause(reply.reason(), reply.detail()));
                 throw new GlobalTransactionAbortedException(scope.transaction(), reply.reason(), reply.detail(), null);
             }
             default -> throw LockFailures.of(locks, reply);
@@ -69,7 +69,7 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
     }
 
     private LockClient.Reply send(BranchScope scope, List<String> locks, Duration wait) {
-        String callee = scope.book().own().isPresent() ? participant.value() : null;
+        String callee = scope.branches().own().isPresent() ? participant.value() : null;
         try {
             return client.get()
                     .acquire(

@@ -43,11 +43,11 @@ public final class ScopeEnlister implements Enlister {
         try {
             admit(scope, resource);
         } catch (BranchRefusedException refused) {
-            scope.book().refused();
-            scope.book().rolledBack(LocalWorks.of(operation));
+            scope.branches().refused();
+            scope.branches().rolledBack(LocalWorks.of(operation));
             throw refused;
         }
-        BranchId branch = scope.book().openLocalIn(ResourceTag.of(resource.name()));
+        BranchId branch = scope.branches().openLocalIn(ResourceTag.of(resource.name()));
         return Optional.of(new ScopeEnlistment(scope, branch, LocalWorks.of(operation)));
     }
 

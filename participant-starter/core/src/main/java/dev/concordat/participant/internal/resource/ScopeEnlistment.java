@@ -30,7 +30,7 @@ final class ScopeEnlistment implements Enlistment {
 
     @Override
     public Optional<BranchKey> call() {
-        return scope.book().own().map(scope::key);
+        return scope.branches().own().map(scope::key);
     }
 
     @Override
@@ -41,26 +41,26 @@ final class ScopeEnlistment implements Enlistment {
     @Override
     public void prepared() {
         end();
-        scope.book().voted(branch, Vote.PREPARED, work, "");
+        scope.branches().voted(branch, Vote.PREPARED, work, "");
     }
 
     @Override
     public void readOnly() {
         end();
-        scope.book().voted(branch, Vote.READ_ONLY, work, "");
+        scope.branches().voted(branch, Vote.READ_ONLY, work, "");
     }
 
     @Override
     public void rolledBack() {
         end();
-        scope.book().rolledBack(branch, work);
+        scope.branches().rolledBack(branch, work);
     }
 
     @Override
     public void close() {
         if (!ended) {
             end();
-            scope.book().abandoned(branch, work);
+            scope.branches().abandoned(branch, work);
         }
     }
 

@@ -139,9 +139,9 @@ public final class BranchContextFilter extends OncePerRequestFilter {
                     .send(response);
             return null;
         }
-        BranchRegistry book = BranchRegistry.ofCall(header.branch(), participant);
+        BranchRegistry registry = BranchRegistry.ofCall(header.branch(), participant);
         BranchScope scope = new BranchScope(
-                header.transaction(), book, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
+                header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
         scope.useLocks(locks);
         String refusal = refusals.apply(scope);
         if (refusal != null) {

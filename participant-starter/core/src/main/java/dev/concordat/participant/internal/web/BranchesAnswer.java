@@ -65,8 +65,9 @@ final class BranchesAnswer {
     private synchronized boolean hasVotesToLose() {
         refuseUnseenWork();
         return said == null
-                && (scope.book().rollbackOnly().isPresent()
-                        || scope.book().report().branches().stream().anyMatch(entry -> entry.vote() != Vote.READ_ONLY));
+                && (scope.branches().rollbackOnly().isPresent()
+                        || scope.branches().report().branches().stream()
+                                .anyMatch(entry -> entry.vote() != Vote.READ_ONLY));
     }
 
     /**
@@ -88,14 +89,14 @@ final class BranchesAnswer {
     }
 
     private BranchesHeader success(@Nullable String problem) {
-        BranchRegistry book = scope.book();
+        BranchRegistry registry = scope.branches();
         refuseUnseenWork();
         if (problem != null) {
-            book.note(problem);
+            registry.note(problem);
         }
-        book.seal();
-        scope.endStays(book.rollbackOnly().isPresent() ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
-        return book.report();
+        registry.seal();
+        scope.endStays(registry.rollbackOnly().isPresent() ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
+        return registry.report();
     }
 
     private void refuseUnseenWork() {
@@ -103,7 +104,7 @@ final class BranchesAnswer {
             return;
         }
         if (scope.isReadOnly()) {
-            scope.book()
+            scope.branches()
                     .setFatal(
                             new AbortCause(
                                     AbortHeader.UNLISTED_HOST,
@@ -111,7 +112,7 @@ final class BranchesAnswer {
                                             + " be detected. Propagate the context there (@Async and Boot's executors do), or return a Callable"));
             return;
         }
-        scope.book()
+        scope.branches()
                 .setRollbackOnly(
                         "unseen-work",
                         "the handler responded from another thread, and nothing that was done there joined the"
@@ -121,12 +122,12 @@ final class BranchesAnswer {
     }
 
     private BranchesHeader failure() {
-        BranchRegistry book = scope.book();
-        book.seal();
+        BranchRegistry registry = scope.branches();
+        registry.seal();
         scope.endStays(HeldEnlistment.End.UNDONE);
-        List<BranchId> prepared = book.prepared();
+        List<BranchId> prepared = registry.prepared();
         if (prepared.isEmpty()) {
-            return book.reportFailure(List.of());
+            return registry.reportFailure(List.of());
         }
         Set<BranchKey> gone =
                 withdrawal.withdraw(prepared.stream().map(this::key).toList());
@@ -141,7 +142,7 @@ final class BranchesAnswer {
                             .filter(branch -> !rolledBack.contains(branch))
                             .toList());
         }
-        return book.reportFailure(rolledBack);
+        return registry.reportFailure(rolledBack);
     }
 
     private BranchKey key(BranchId branch) {

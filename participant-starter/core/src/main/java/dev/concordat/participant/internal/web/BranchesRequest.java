@@ -62,7 +62,7 @@ final class BranchesRequest extends HttpServletRequestWrapper {
         @Override
         public void onComplete(AsyncEvent event) {
             // Threads that were started during the request may write again from now on.
-            response.scope().book().seal();
+            response.scope().branches().seal();
         }
 
         @Override

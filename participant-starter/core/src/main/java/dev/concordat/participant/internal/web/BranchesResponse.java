@@ -103,14 +103,14 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     }
 
     private boolean writeAbortHeader() {
-        Optional<AbortCause> fatal = scope.book().fatalCause();
+        Optional<AbortCause> fatal = scope.branches().fatalCause();
         fatal.ifPresent(cause -> setHeader(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()));
         return fatal.isPresent();
     }
 
     /** Asynchronous work failed or timed out, so the container may send an error that does not pass the filter. */
     void beforeContainerError() {
-        if (!scope.book().isSealed()) {
+        if (!scope.branches().isSealed()) {
             writeAbortHeader();
         }
     }
@@ -123,7 +123,7 @@ final class BranchesResponse extends HttpServletResponseWrapper {
     /** The application caught the rejection. An error is safer than the header alone, which a redirect would lose. */
     private boolean refuseSuccessAfterRejectedWrite(int status) throws IOException {
         writeHeader(false, status, null);
-        Optional<AbortCause> rejected = scope.book().fatalCause();
+        Optional<AbortCause> rejected = scope.branches().fatalCause();
         if (rejected.isEmpty() || status >= SC_BAD_REQUEST || isCommitted()) {
             return false;
         }

@@ -50,11 +50,11 @@ public final class ReactiveRefusal implements WebFilter {
         BranchScope scope = BranchScope.readOnly(marker.timeLeft(), System::nanoTime);
         ServerHttpResponse response = exchange.getResponse();
         response.beforeCommit(
-                () -> Mono.fromRunnable(() -> scope.book().fatalCause().ifPresent(cause -> response.getHeaders()
+                () -> Mono.fromRunnable(() -> scope.branches().fatalCause().ifPresent(cause -> response.getHeaders()
                         .set(AbortHeader.NAME, new AbortHeader(cause.reason(), cause.detail()).format()))));
         HttpMethod method = exchange.getRequest().getMethod();
         if (!SAFE.contains(method)) {
-            scope.book()
+            scope.branches()
                     .setFatal(new AbortCause(
                             AbortHeader.UNLISTED_HOST,
                             "a " + method + " may write, and the service runs on Spring WebFlux, which must be replaced"
@@ -63,7 +63,7 @@ public final class ReactiveRefusal implements WebFilter {
         }
         return chain.filter(exchange)
                 .contextWrite(context -> context.put(BranchScope.CONTEXT_KEY, scope))
-                .doFinally(signal -> scope.book().seal());
+                .doFinally(signal -> scope.branches().seal());
     }
 
     private static Mono<Void> send(ServerHttpResponse response, Problem problem) {

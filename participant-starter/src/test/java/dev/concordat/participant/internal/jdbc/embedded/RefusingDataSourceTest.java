@@ -64,7 +64,7 @@ class RefusingDataSourceTest {
         } finally {
             bound.close();
         }
-        assertThat(scope.book().rollbackOnly()).isPresent();
+        assertThat(scope.branches().rollbackOnly()).isPresent();
         assertThat(count()).isZero();
     }
 

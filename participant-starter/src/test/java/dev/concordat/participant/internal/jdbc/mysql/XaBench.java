@@ -99,8 +99,8 @@ final class XaBench implements AutoCloseable {
 
     /** Runs a call of the key's transaction under the key's branch id, and returns the branches that it prepared. */
     static List<BranchKey> call(BranchKey key, PrepareMode mode, Runnable work) {
-        BranchRegistry book = BranchRegistry.ofCall(key.branch(), OWNER.participant());
-        BranchScope scope = new BranchScope(key.transaction(), book, Duration.ofMinutes(1), System::nanoTime, mode);
+        BranchRegistry registry = BranchRegistry.ofCall(key.branch(), OWNER.participant());
+        BranchScope scope = new BranchScope(key.transaction(), registry, Duration.ofMinutes(1), System::nanoTime, mode);
         BranchScope.Binding binding = scope.bind();
         HeldEnlistment.End end = HeldEnlistment.End.UNDONE;
         try {
@@ -110,7 +110,7 @@ final class XaBench implements AutoCloseable {
             binding.close();
             scope.endStays(end);
         }
-        return book.prepared().stream().map(key::withBranch).toList();
+        return registry.prepared().stream().map(key::withBranch).toList();
     }
 
     /** Runs a call with one local transaction. */

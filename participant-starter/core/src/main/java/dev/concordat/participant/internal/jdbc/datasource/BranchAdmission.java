@@ -49,7 +49,7 @@ public final class BranchAdmission {
         // A database that has not been reached yet may have a free slot.
         return known.isEmpty() || known.size() < members.get().size()
                 ? null
-                : slots.refusal(known, scope.book().before());
+                : slots.refusal(known, scope.branches().before());
     }
 
     private static boolean holds(Member member, BranchScope scope) {

@@ -80,7 +80,7 @@ final class Refusal {
                     + " transactions and would keep its writes after an abort. Use PostgreSQL"
                     + " wherever global transactions run, including tests, or give up atomicity"
                     + " for it with concordat.participant.excluded-data-sources=" + dataSource;
-            scope.book().setRollbackOnly("branch-refused", reason);
+            scope.branches().setRollbackOnly("branch-refused", reason);
             throw new BranchRefusedException(scope.transaction(), reason, null);
         });
     }

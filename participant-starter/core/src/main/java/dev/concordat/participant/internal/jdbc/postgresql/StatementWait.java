@@ -143,7 +143,7 @@ final class StatementWait {
         }
         if (why instanceof Cut.Deadlock deadlock) {
             // The whole transaction must end, even if the application catches the exception.
-            BranchScope.current().ifPresent(scope -> scope.book()
+            BranchScope.current().ifPresent(scope -> scope.branches()
                     .setFatal(new AbortCause(AbortReason.DEADLOCK.wireName(), deadlock.cycle())));
             return new SQLException(
                     "Transaction " + key.transaction() + " was aborted to break a deadlock: " + deadlock.cycle(),

@@ -21,13 +21,13 @@ import org.junit.jupiter.api.Test;
  * Tests the branch registry's rules that {@link BranchRegistryTest} does not cover: failed calls, possibly prepared
  * branches, and limits.
  */
-class BranchBookRulesTest {
+class BranchRegistryRulesTest {
 
     private static final ParticipantName BANK = new ParticipantName("bank");
     private static final ParticipantName LEDGER = new ParticipantName("ledger");
     private static final BranchesHeader PREPARED = header("1", Vote.PREPARED);
 
-    private final BranchRegistry book = BranchRegistry.ofInitiator(BANK, false);
+    private final BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
     private final BranchRegistry tolerant = BranchRegistry.ofInitiator(BANK, true);
 
     private static BranchesHeader header(String branch, Vote vote) {
@@ -43,28 +43,28 @@ class BranchBookRulesTest {
 
         @Test
         void cannotReportBranchesOfOtherCalls() {
-            BranchId call = book.openCall();
+            BranchId call = registry.openCall();
 
-            assertThatIllegalArgumentException().isThrownBy(() -> book.failed(call, header("2", Vote.PREPARED)));
-            assertThatIllegalArgumentException().isThrownBy(() -> book.failed(call, header("11", Vote.PREPARED)));
-            assertThat(book.isOpenCall(call)).isTrue();
+            assertThatIllegalArgumentException().isThrownBy(() -> registry.failed(call, header("2", Vote.PREPARED)));
+            assertThatIllegalArgumentException().isThrownBy(() -> registry.failed(call, header("11", Vote.PREPARED)));
+            assertThat(registry.isOpenCall(call)).isTrue();
         }
 
         @Test
         void endsExactlyOnce() {
-            BranchId call = book.openCall();
-            book.failed(call, new BranchesHeader(List.of()));
+            BranchId call = registry.openCall();
+            registry.failed(call, new BranchesHeader(List.of()));
 
-            assertThat(book.isOpenCall(call)).isFalse();
-            assertThatIllegalStateException().isThrownBy(() -> book.failed(call, new BranchesHeader(List.of())));
-            assertThat(book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+            assertThat(registry.isOpenCall(call)).isFalse();
+            assertThatIllegalStateException().isThrownBy(() -> registry.failed(call, new BranchesHeader(List.of())));
+            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
         }
 
         @Test
         void needsNoAbortIfItOnlyRead() {
-            book.failed(book.openCall(), header("1", Vote.READ_ONLY));
+            registry.failed(registry.openCall(), header("1", Vote.READ_ONLY));
 
-            assertThat(book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
         }
     }
 
@@ -73,45 +73,45 @@ class BranchBookRulesTest {
 
         @Test
         void openLocalTransactionIsNotAnOpenCall() {
-            BranchId local = book.openLocal();
-            BranchId call = book.openCall();
+            BranchId local = registry.openLocal();
+            BranchId call = registry.openCall();
 
-            assertThat(book.isOpenCall(local)).isFalse();
-            assertThat(book.isOpenCall(call)).isTrue();
-            assertThat(book.isOpenCall(new BranchId("9"))).isFalse();
+            assertThat(registry.isOpenCall(local)).isFalse();
+            assertThat(registry.isOpenCall(call)).isTrue();
+            assertThat(registry.isOpenCall(new BranchId("9"))).isFalse();
         }
 
         @Test
         void registryWithAnOpenCallIsNotEmpty() {
-            assertThat(book.isEmpty()).isTrue();
-            BranchId call = book.openCall();
-            assertThat(book.isEmpty()).isFalse();
+            assertThat(registry.isEmpty()).isTrue();
+            BranchId call = registry.openCall();
+            assertThat(registry.isEmpty()).isFalse();
             assertThat(call).hasToString("1");
         }
 
         @Test
         void sealedRegistryAcceptsNothingMore() {
-            assertThat(book.isSealed()).isFalse();
-            book.seal();
-            assertThat(book.isSealed()).isTrue();
-            book.rolledBack(new BranchId("1"));
-            assertThat(book.isEmpty()).isTrue();
+            assertThat(registry.isSealed()).isFalse();
+            registry.seal();
+            assertThat(registry.isSealed()).isTrue();
+            registry.rolledBack(new BranchId("1"));
+            assertThat(registry.isEmpty()).isTrue();
         }
 
         @Test
         void registryOfACallKnowsItsOwnBranch() {
             assertThat(BranchRegistry.ofCall(new BranchId("4"), BANK).own()).contains(new BranchId("4"));
-            assertThat(book.own()).isEmpty();
+            assertThat(registry.own()).isEmpty();
         }
 
         @Test
         void registryListsOnlyLocallyPreparedBranches() {
-            BranchId prepared = book.openLocal();
-            book.voted(prepared, Vote.PREPARED);
-            book.voted(book.openLocal(), Vote.READ_ONLY);
-            book.answered(book.openCall(), header("3", Vote.PREPARED));
+            BranchId prepared = registry.openLocal();
+            registry.voted(prepared, Vote.PREPARED);
+            registry.voted(registry.openLocal(), Vote.READ_ONLY);
+            registry.answered(registry.openCall(), header("3", Vote.PREPARED));
 
-            assertThat(book.prepared()).containsExactly(prepared);
+            assertThat(registry.prepared()).containsExactly(prepared);
         }
     }
 
@@ -125,12 +125,12 @@ class BranchBookRulesTest {
 
         @Test
         void isNotSentIfNothingMayBePrepared() {
-            book.voted(book.openLocal(), Vote.READ_ONLY);
-            book.rolledBack(book.openLocal());
-            book.answered(book.openCall(), new BranchesHeader(List.of()));
+            registry.voted(registry.openLocal(), Vote.READ_ONLY);
+            registry.rolledBack(registry.openLocal());
+            registry.answered(registry.openCall(), new BranchesHeader(List.of()));
 
-            assertThat(abort(book).mustBeTold()).isFalse();
-            assertThat(book.toAbort()).containsExactly(new BranchRequest("1", "bank", "read-only", null));
+            assertThat(abort(registry).mustBeTold()).isFalse();
+            assertThat(registry.toAbort()).containsExactly(new BranchRequest("1", "bank", "read-only", null));
         }
 
         @Test
@@ -143,25 +143,25 @@ class BranchBookRulesTest {
 
         @Test
         void isSentForAPreparedBranch() {
-            book.answered(book.openCall(), PREPARED);
+            registry.answered(registry.openCall(), PREPARED);
 
-            assertThat(abort(book).mustBeTold()).isTrue();
+            assertThat(abort(registry).mustBeTold()).isTrue();
         }
 
         @Test
         void isSentForAFailedCallThatHadPrepared() {
-            book.failed(book.openCall(), PREPARED);
+            registry.failed(registry.openCall(), PREPARED);
 
-            assertThat(abort(book))
+            assertThat(abort(registry))
                     .isEqualTo(new Conclusion.Abort(
                             new AbortCause("why", "because"), List.of(named("1", "ledger")), true));
         }
 
         @Test
         void listsARefusedBranchBecauseItMayBePrepared() {
-            book.voted(book.openLocal(), Vote.REFUSED);
+            registry.voted(registry.openLocal(), Vote.REFUSED);
 
-            assertThat(book.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+            assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
                 assertThat(abort.mustBeTold()).isTrue();
                 assertThat(abort.branches()).containsExactly(named("1", "bank"));
             });
@@ -169,17 +169,17 @@ class BranchBookRulesTest {
 
         @Test
         void listsAnOpenLocalTransaction() {
-            book.openLocal();
+            registry.openLocal();
 
-            assertThat(abort(book).branches()).containsExactly(named("1", "bank"));
+            assertThat(abort(registry).branches()).containsExactly(named("1", "bank"));
         }
 
         @Test
         void keepsTheFirstReason() {
-            book.setRollbackOnly("first", "a");
-            book.setRollbackOnly("second", "b");
+            registry.setRollbackOnly("first", "a");
+            registry.setRollbackOnly("second", "b");
 
-            assertThat(book.rollbackOnly()).contains(new AbortCause("first", "a"));
+            assertThat(registry.rollbackOnly()).contains(new AbortCause("first", "a"));
         }
     }
 
@@ -190,30 +190,30 @@ class BranchBookRulesTest {
 
         @Test
         void refusedAttemptStillNeedsAnAbort() {
-            book.voted(book.openLocal(), Vote.REFUSED, work, "full");
-            book.voted(book.openLocal(), Vote.READ_ONLY, work, "");
+            registry.voted(registry.openLocal(), Vote.REFUSED, work, "full");
+            registry.voted(registry.openLocal(), Vote.READ_ONLY, work, "");
 
-            assertThat(book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of(named("1", "bank"))));
+            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of(named("1", "bank"))));
         }
 
         @Test
         void rolledBackAttemptLeavesNothing() {
-            book.rolledBack(book.openLocal(), work);
-            book.voted(book.openLocal(), Vote.READ_ONLY, work, "");
+            registry.rolledBack(registry.openLocal(), work);
+            registry.voted(registry.openLocal(), Vote.READ_ONLY, work, "");
 
-            assertThat(book.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
+            assertThat(registry.conclusion()).isEqualTo(new Conclusion.Nothing(List.of()));
         }
     }
 
     @Test
     void readOnlyBranchMayEndAfterTheRegistryIsSealed() {
-        BranchRegistry book = BranchRegistry.ofInitiator(BANK, false);
-        BranchId read = book.openLocal();
-        book.seal();
+        BranchRegistry registry = BranchRegistry.ofInitiator(BANK, false);
+        BranchId read = registry.openLocal();
+        registry.seal();
 
-        book.leftAfterReading(read);
+        registry.leftAfterReading(read);
 
-        assertThat(book.rollbackOnly().map(AbortCause::reason)).contains("still-open");
+        assertThat(registry.rollbackOnly().map(AbortCause::reason)).contains("still-open");
     }
 
     @Nested
@@ -266,20 +266,20 @@ class BranchBookRulesTest {
 
         @Test
         void commitAcceptsTheMaximumNumberOfBranches() {
-            fill(book);
+            fill(registry);
 
-            assertThat(book.conclusion())
+            assertThat(registry.conclusion())
                     .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
                             .hasSize(Limits.MAX_BRANCHES));
         }
 
         @Test
         void heldBranchesCountTowardTheLimit() {
-            BranchId call = book.openCall();
-            book.answered(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
-            fill(book);
+            BranchId call = registry.openCall();
+            registry.answered(call, new BranchesHeader(List.of(Entry.held(call, LEDGER, "i-1"))));
+            fill(registry);
 
-            assertThatIllegalStateException().isThrownBy(book::openLocal).withMessageContaining("64 branches");
+            assertThatIllegalStateException().isThrownBy(registry::openLocal).withMessageContaining("64 branches");
         }
 
         private void read(BranchRegistry of, int times) {
@@ -291,23 +291,24 @@ class BranchBookRulesTest {
 
         @Test
         void readOnlyBranchesDoNotCountAndAreDroppedFromFullLists() {
-            read(book, 70);
-            fill(book);
-            read(book, 70);
+            read(registry, 70);
+            fill(registry);
+            read(registry, 70);
 
-            assertThat(book.conclusion())
+            assertThat(registry.conclusion())
                     .isInstanceOfSatisfying(Conclusion.Commit.class, commit -> assertThat(commit.branches())
                             .hasSize(Limits.MAX_BRANCHES)
                             .allMatch(branch -> "prepared".equals(branch.vote()))
-                            .isEqualTo(book.toAbort()));
+                            .isEqualTo(registry.toAbort()));
         }
 
         @Test
         void concurrentCallsDoNotCountBeforeTheyVote() {
-            List<BranchId> calls = Stream.generate(book::openCall).limit(100).toList();
-            calls.forEach(call -> book.answered(call, header(call.value(), Vote.READ_ONLY)));
+            List<BranchId> calls =
+                    Stream.generate(registry::openCall).limit(100).toList();
+            calls.forEach(call -> registry.answered(call, header(call.value(), Vote.READ_ONLY)));
 
-            assertThat(book.conclusion()).isInstanceOf(Conclusion.Nothing.class);
+            assertThat(registry.conclusion()).isInstanceOf(Conclusion.Nothing.class);
         }
 
         @Test
@@ -338,38 +339,38 @@ class BranchBookRulesTest {
         @Test
         void operationLimitIsNamedAndFailsTheTransaction() {
             for (int i = 0; i < ExceededLimit.MAX_OPERATIONS; i++) {
-                book.answered(book.openCall(), new BranchesHeader(List.of()));
+                registry.answered(registry.openCall(), new BranchesHeader(List.of()));
             }
 
-            assertThatIllegalStateException().isThrownBy(book::openCall).withMessageContaining("10000 calls");
-            assertThat(book.fatalCause()).isPresent();
+            assertThatIllegalStateException().isThrownBy(registry::openCall).withMessageContaining("10000 calls");
+            assertThat(registry.fatalCause()).isPresent();
         }
 
         @Test
         void workInAHeldTransactionIsNotASeparateBranch() {
-            BranchId first = book.openLocal();
-            book.joined(first, first, "i-1", LocalWork.UNKNOWN);
+            BranchId first = registry.openLocal();
+            registry.joined(first, first, "i-1", LocalWork.UNKNOWN);
             for (int i = 0; i < 2 * Limits.MAX_BRANCHES; i++) {
-                book.joined(book.openLocal(), first, "i-1", LocalWork.UNKNOWN);
-                book.answered(book.openCall(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
+                registry.joined(registry.openLocal(), first, "i-1", LocalWork.UNKNOWN);
+                registry.answered(registry.openCall(), new BranchesHeader(List.of(Entry.held(first, LEDGER, "i-1"))));
             }
 
-            assertThat(book.isSealed()).isFalse();
-            assertThat(book.openLocal()).isNotNull();
+            assertThat(registry.isSealed()).isFalse();
+            assertThat(registry.openLocal()).isNotNull();
         }
 
         @Test
         void callThatExceedsTheBranchLimitCausesAnAbort() {
             for (int i = 1; i < Limits.MAX_BRANCHES; i++) {
-                book.voted(book.openLocal(), Vote.PREPARED);
+                registry.voted(registry.openLocal(), Vote.PREPARED);
             }
-            BranchId call = book.openCall();
+            BranchId call = registry.openCall();
             List<Entry> two = new ArrayList<>();
             two.add(new Entry(call, LEDGER, Vote.PREPARED));
             two.add(new Entry(call.child(1), LEDGER, Vote.PREPARED));
-            book.answered(call, new BranchesHeader(two));
+            registry.answered(call, new BranchesHeader(two));
 
-            assertThat(book.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
+            assertThat(registry.conclusion()).isInstanceOfSatisfying(Conclusion.Abort.class, abort -> {
                 assertThat(abort.cause().reason()).isEqualTo("too-large");
                 assertThat(abort.branches()).hasSize(Limits.MAX_BRANCHES);
                 assertThat(abort.mustBeTold()).isTrue();
