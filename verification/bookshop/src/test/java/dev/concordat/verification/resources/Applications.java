@@ -1,5 +1,6 @@
 package dev.concordat.verification.resources;
 
+import java.util.function.Predicate;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ import org.springframework.boot.SpringBootConfiguration;
 public final class Applications {
 
     private static final String USED =
-            ".*(concordat|\\.jdbc\\.auto|\\.transaction\\.auto|\\.aop\\.|\\.context\\.|\\.jackson\\.|\\.tomcat\\.autoconfigure\\.servlet"
+            ".*(concordat|\\.transaction\\.auto|\\.aop\\.|\\.context\\.|\\.jackson\\.|\\.tomcat\\.autoconfigure\\.servlet"
                     + "|\\.webmvc\\.autoconfigure\\.(Disp|WebMvcAuto|error)|\\.converter\\.|\\.health\\.).*";
 
     private Applications() {}
@@ -38,11 +39,7 @@ public final class Applications {
         settings.put("spring.application.name", participant);
         settings.put("spring.main.web-application-type", "none");
         settings.put("concordat.coordinator.urls", Site.shared().coordinator().toString());
-        settings.put(
-                "spring.autoconfigure.exclude",
-                ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-                        .filter(name -> !name.matches(USED) || (database == null && name.contains(".jdbc.auto")))
-                        .collect(Collectors.joining(",")));
+        settings.put("spring.autoconfigure.exclude", excluded(name -> database != null && name.contains(".jdbc.auto")));
         if (database != null) {
             settings.put("spring.datasource.url", database.url());
             settings.put("spring.datasource.username", database.user());
@@ -51,7 +48,13 @@ public final class Applications {
         return settings;
     }
 
-    public static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
+    /** Returns the auto-configurations that are neither always used nor selected. */
+static String excluded(Predicate<String> selected) {
+ return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+   .filter(name -> !name.matches(USED) && !selected.test(name)).collect(Collectors.joining(","));
+}
+
+public static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
         return new SpringApplicationBuilder(Base.class)
                 .sources(beans)
                 .run(Deployment.arguments(settings).toArray(String[]::new));

@@ -47,19 +47,20 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 abstract class TccCases {
 
     private final JdbcTemplate admin;
-    private final ConfigurableApplicationContext service;
-    private final Seats seats;
+    final ConfigurableApplicationContext service;
+    final Seats seats;
     private final GlobalTransactionTemplate global;
     private final MeterRegistry meters = new SimpleMeterRegistry();
-    private String item = "";
+    String item = "";
 
-    TccCases(Database database, String participant) {
+    TccCases(Database database, String participant, Map<String, String> further) {
         this.admin = new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
         Site.execute(database, Seats.SCHEMA);
         Map<String, String> settings = Applications.settings(participant, database);
         settings.put("concordat.recovery.interval", "100ms");
         settings.put("concordat.recovery.grace", "300ms");
-        this.service = Applications.start(settings, Seats.class);
+        settings.putAll(further);
+this.service =  Applications.start(settings, Seats.class);
         this.seats = service.getBean(Seats.class);
         this.global = service.getBean(GlobalTransactionTemplate.class);
         service.getBean("concordatTccMeters", MeterBinder.class).bindTo(meters);
@@ -301,7 +302,7 @@ private interface Work {
         return admin.query("select text from effect where item = ? order by text", (row, number) -> row.getString(1), item);
     }
 
-    private void awaitEffects(String... expected) {
+    void awaitEffects(String... expected) {
         soon().untilAsserted(() -> assertThat(effects()).containsExactly(expected));
     }
 

@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.aop.scope.ScopedProxyUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
@@ -19,6 +21,7 @@ import org.springframework.util.ClassUtils;
 /** Finds and validates the application's {@link TccBranch} methods. Thread-safe. */
 public final class TccMethods {
 
+    private static final Logger LOG = LoggerFactory.getLogger(TccMethods.class);
     private static final Set<String> REQUEST_BOUND_SCOPES = Set.of("request", "session");
 
     private final ConfigurableListableBeanFactory beans;
@@ -43,11 +46,18 @@ public final class TccMethods {
     }
 
     private static Map<Method, TccBranch> annotated(Class<?> type) {
-        return type.getName().startsWith("org.springframework.")
-                        || !AnnotationUtils.isCandidateClass(type, TccBranch.class)
-                ? Map.of()
-                : MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<TccBranch>)
-                        method -> AnnotatedElementUtils.findMergedAnnotation(method, TccBranch.class));
+        if (type.getName().startsWith("org.springframework.")
+                || !AnnotationUtils.isCandidateClass(type, TccBranch.class)) {
+            return Map.of();
+        }
+        try {
+            return MethodIntrospector.selectMethods(type, (MethodIntrospector.MetadataLookup<TccBranch>)
+                    method -> AnnotatedElementUtils.findMergedAnnotation(method, TccBranch.class));
+        } catch (IllegalStateException e) {
+            // A lazy bean may refer to classes that are absent, in which case Spring could not create it either.
+            LOG.debug("Could not search a class for TCC methods, type={}", type, e);
+            return Map.of();
+        }
     }
 
     private TccMethod add(TccMethod method) {

@@ -44,8 +44,9 @@ final class TccTry {
                 enlistment.rolledBack();
             }
             throw e;
+        } finally {
+            resource.scan().expectOpenBranch();
         }
-        resource.scan().expectOpenBranch();
         enlistment.prepared();
         return result;
     }
