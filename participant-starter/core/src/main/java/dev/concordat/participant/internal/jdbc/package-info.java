@@ -1,7 +1,4 @@
-/**
- * Turns PostgreSQL local transactions into branches: the wrapper of the application's DataSource, and PREPARE
- * TRANSACTION, COMMIT PREPARED and ROLLBACK PREPARED on plain connections. Errors are classified by SQLSTATE.
- */
+/** Turns local JDBC transactions into branches and finishes them, for every database that has a dialect. */
 @NullMarked
 package dev.concordat.participant.internal.jdbc;
 

@@ -18,7 +18,7 @@ public final class NoParticipantFilter extends OncePerRequestFilter {
             "Not a participant",
             "this service has no participant name and only embedded databases,"
                     + " so it cannot participate in a global transaction; nothing was"
-                    + " done. Set spring.application.name and use PostgreSQL.");
+                    + " done. Set spring.application.name and use PostgreSQL, MySQL or MariaDB.");
 
     @Override
     protected boolean shouldNotFilter(HttpServletRequest request) {

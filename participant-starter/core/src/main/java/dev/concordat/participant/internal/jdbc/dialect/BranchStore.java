@@ -67,6 +67,11 @@ public interface BranchStore {
     /** Returns the marks of the instances that hold a branch of this transaction open; see {@link ConversationSql#mark}. */
     List<String> holders(Gid.Owner owner, TransactionId transaction);
 
+    /** Whether the SQL mentions a function or view of this database that sends notifications. */
+    default boolean mayNotify(String sql) {
+        return false;
+    }
+
     /** Waits until the synchronous standbys have all that is visible; false if they did not confirm in time. */
     default boolean awaitReplication(Gid.Owner owner) {
         return true;

@@ -77,7 +77,7 @@ final class Refusal {
             }
             String reason = "the DataSource '" + dataSource
                     + "' is an embedded in-memory database, which cannot participate in global"
-                    + " transactions and would keep its writes after an abort. Use PostgreSQL"
+                    + " transactions and would keep its writes after an abort. Use PostgreSQL, MySQL or MariaDB"
                     + " wherever global transactions run, including tests, or give up atomicity"
                     + " for it with concordat.participant.excluded-data-sources=" + dataSource;
             scope.branches().setRollbackOnly("branch-refused", reason);

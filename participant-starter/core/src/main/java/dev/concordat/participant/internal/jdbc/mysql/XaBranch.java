@@ -259,7 +259,9 @@ final class XaBranch implements OpenBranch {
     /** Ends the session, never by a reset. The server rolls back its transaction unless that is prepared. */
     static void discard(Connection connection) {
         try {
-            connection.abort(Runnable::run);
+            // Not every pool's wrapper supports abort.
+            PhysicalConnection physical = PhysicalConnection.find(connection);
+            (physical == null ? connection : physical.connection()).abort(Runnable::run);
             // This fails, and so makes the pool evict the connection.
             connection.rollback();
         } catch (SQLException expected) {

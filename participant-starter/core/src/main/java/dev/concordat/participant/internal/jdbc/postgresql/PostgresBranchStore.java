@@ -49,13 +49,14 @@ final class PostgresBranchStore implements BranchStore {
         return roles;
     }
 
-    Notifiers notifiers() {
-        return notifiers;
+    @Override
+    public boolean mayNotify(String sql) {
+        return notifiers.areMentionedIn(sql);
     }
 
     @Override
     public OpenBranch open(BranchStart start) {
-        return new PostgresBranch(start, notifiers(), watch(), new PostgresPrepare(start, fence, roles(), prepared));
+        return new PostgresBranch(start, notifiers, watch(), new PostgresPrepare(start, fence, roles(), prepared));
     }
 
     @Override

@@ -6,12 +6,9 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.postgresql.core.BaseConnection;
 import org.postgresql.core.BaseStatement;
-import org.postgresql.core.NativeQuery;
-import org.postgresql.core.Parser;
 import org.postgresql.core.TransactionState;
 import org.springframework.util.ClassUtils;
 
@@ -109,11 +106,6 @@ final class PostgresDriver implements DriverView {
         return driver == null ? null : driver.connection.getMetaData().getUserName();
     }
 
-    /** Splits SQL into statements in the same way as the driver. */
-    static List<String> statements(String sql) {
-        return PRESENT ? Driver.statements(sql) : List.of(sql);
-    }
-
     /** A separate class, so that the driver's classes are loaded only if they are present. */
     private record Driver(BaseConnection connection) {
 
@@ -148,17 +140,6 @@ final class PostgresDriver implements DriverView {
                 case OPEN -> State.OPEN;
                 case FAILED -> State.FAILED;
             };
-        }
-
-        static List<String> statements(String sql) {
-            try {
-                return Parser.parseJdbcSql(sql, true, false, true, false, false).stream()
-                        .map((NativeQuery query) -> query.nativeSql)
-                        .toList();
-            } catch (SQLException unreadable) {
-                // The server will report the error when the SQL is executed.
-                return List.of(sql);
-            }
         }
     }
 }

@@ -45,10 +45,7 @@ final class PostgresRules implements SqlRules {
         if (traits.endsTransaction() != null) {
             throw Refusals.transactionCommand(transaction, traits.endsTransaction());
         }
-        if (traits.mentionsNotify()
-                || databases.get().stream()
-                        .anyMatch(database -> database instanceof PostgresBranchStore store
-                                && store.notifiers().areMentionedIn(sql))) {
+        if (traits.mentionsNotify() || databases.get().stream().anyMatch(database -> database.mayNotify(sql))) {
             throw PostgresRefusals.notifiesOutside(transaction);
         }
     }

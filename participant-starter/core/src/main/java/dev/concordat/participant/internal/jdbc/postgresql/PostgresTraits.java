@@ -83,7 +83,7 @@ record PostgresTraits(
     }
 
     private static @Nullable String command(String sql) {
-        for (String statement : PostgresDriver.statements(sql)) {
+        for (String statement : PostgresParser.statements(sql)) {
             Matcher command = COMMAND.matcher(statement);
             if (command.lookingAt()) {
                 return command.group(1).toUpperCase(Locale.ROOT);
