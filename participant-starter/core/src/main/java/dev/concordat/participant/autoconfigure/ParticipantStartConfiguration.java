@@ -3,14 +3,17 @@ package dev.concordat.participant.autoconfigure;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.datasource.DatabaseStart;
 import dev.concordat.participant.internal.jdbc.datasource.EnlistmentStatus;
+import dev.concordat.participant.internal.jdbc.datasource.RefreshExclusion;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.DatabaseInitializationMode;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.Role;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Declares the beans that must exist before any DataSource. The methods are static because a post-processor needs these
@@ -36,6 +39,12 @@ class ParticipantStartConfiguration {
             all.defaultCluster().client();
             return all;
         });
+    }
+
+    @Bean
+    @ConditionalOnClass(name = "org.springframework.cloud.context.properties.ConfigurationPropertiesRebinder")
+    static RefreshExclusion concordatRefreshExclusion(ConfigurableEnvironment environment) {
+        return new RefreshExclusion(environment);
     }
 
     private static DatabaseStart.Settings settings(ConcordatProperties properties) {
