@@ -42,6 +42,18 @@ public class Increments {
         incrementAll(services);
     }
 
+    /** Calls the first service, which calls the others. */
+    @PostMapping("/chain")
+    @GlobalTransactional
+    public void chain(@RequestBody List<URI> services) {
+        http.post()
+                .uri(services.getFirst() + "/commit")
+                .body(services.subList(1, services.size()))
+                .retrieve()
+                .toBodilessEntity();
+        counter.increment();
+    }
+
     private void incrementAll(List<URI> services) {
         services.forEach(
                 service -> http.post().uri(service + "/increment").retrieve().toBodilessEntity());

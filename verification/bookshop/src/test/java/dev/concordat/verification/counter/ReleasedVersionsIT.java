@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.concordat.verification.site.ServiceProcess;
+import dev.concordat.verification.site.SingleNodeCluster;
 import dev.concordat.verification.site.Site;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
@@ -12,10 +13,12 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -60,6 +63,57 @@ class ReleasedVersionsIT {
         }
     }
 
+    @ParameterizedTest
+    @MethodSource("releases")
+    void releasedStarterInTheMiddleOfAChainCommitsOnlyAtTheDefaultCluster(String commit, @TempDir Path data)
+            throws Exception {
+        try (ProcessLeash leash = ProcessLeash.around(data);
+                CounterServices released = new CounterServices(Release.of(commit));
+                CounterServices current = new CounterServices()) {
+            URI usual = Site.shared().coordinator();
+            JavaProcess b = SingleNodeCluster.start("b", data, leash);
+            List<CounterDatabase> counters = Stream.of("b", "middle", "default")
+                    .map(role -> CounterDatabase.create("chain_" + commit + "_" + role))
+                    .toList();
+            String nodes = "concordat.coordinator.clusters.b.urls";
+            JavaProcess choosesB = start(
+                    current,
+                    counters.get(0),
+                    usual,
+                    Map.of(nodes, b.url().toString(), "concordat.coordinator.draining", "true"));
+            JavaProcess middle = start(released, counters.get(1), usual);
+            JavaProcess choosesDefault = start(
+                    current,
+                    counters.get(2),
+                    usual,
+                    Map.of(nodes, b.url().toString(), "concordat.coordinator.clusters.b.draining", "true"));
+            b.awaitReady();
+            Stream.of(choosesB, middle, choosesDefault).forEach(ServiceProcess::awaitReady);
+
+            assertThat(current.call(choosesDefault, "/chain", middle, choosesB).get())
+                    .isEqualTo(200);
+            awaitValue(counters, 1);
+
+            // Until its first check of b has succeeded, the initiator falls back to the default cluster.
+            await().atMost(LIMIT).until(() -> Files.readString(choosesB.log()).contains("is available, cluster=b"));
+            assertThat(current.call(choosesB, "/chain", middle, choosesDefault).get())
+                    .isEqualTo(500);
+            awaitValue(counters, 1);
+            await().atMost(LIMIT).untilAsserted(() -> assertThat(
+                            Site.statuses(b.url(), counters.get(0).participant()))
+                    .containsExactly("aborted"));
+            assertThat(Site.statuses(b.url(), counters.get(1).participant())).isEmpty();
+
+            assertThat(current.call(choosesB, "/conversation", choosesDefault).get())
+                    .isEqualTo(200);
+            awaitValue(List.of(counters.get(0), counters.get(2)), 2);
+            assertThat(Site.query(
+                            counters.get(2).database(),
+                            "select coordinator from concordat_fence where kind = 'work' order by transaction_id"))
+                    .containsExactly("concordat", "b");
+        }
+    }
+
     private static void assertBothStartersWork(String commit, URI coordinator, String prefix) throws Exception {
         try (CounterServices released = new CounterServices(Release.of(commit));
                 CounterServices current = new CounterServices()) {
@@ -92,19 +146,18 @@ class ReleasedVersionsIT {
 
     /** Starts a service with a long grace period, so that recovery cannot hide an undelivered phase two. */
     private static JavaProcess start(CounterServices services, CounterDatabase counter, URI coordinator) {
+        return start(services, counter, coordinator, Map.of());
+    }
+
+    private static JavaProcess start(
+            CounterServices services, CounterDatabase counter, URI coordinator, Map<String, String> further) {
         int port = Ports.free();
-        return services.start(
-                counter,
-                URI.create("http://127.0.0.1:" + port),
-                Map.of(
-                        "server.address",
-                        "127.0.0.1",
-                        "server.port",
-                        String.valueOf(port),
-                        "concordat.coordinator.urls",
-                        coordinator.toString(),
-                        "concordat.recovery.grace",
-                        "5m"));
+        Map<String, String> settings = new LinkedHashMap<>(further);
+        settings.put("server.address", "127.0.0.1");
+        settings.put("server.port", String.valueOf(port));
+        settings.put("concordat.coordinator.urls", coordinator.toString());
+        settings.put("concordat.recovery.grace", "5m");
+        return services.start(counter, URI.create("http://127.0.0.1:" + port), settings);
     }
 
     private static void awaitValue(List<CounterDatabase> counters, int value) {

@@ -53,15 +53,20 @@ final class Probe {
 
     /** Runs the plans, several at a time and alongside sequential increments, and verifies each. */
     List<Run> run(List<Plan> plans) {
-        return run(plans, false);
+        return run(plans, () -> {}, true);
     }
 
     /** Like {@link #run(List)}, but restarts the stock service with SIGTERM when half of the plans have begun. */
     List<Run> runWithRestart(List<Plan> plans) {
-        return run(plans, true);
+        return run(plans, bed::restartStock, false);
     }
 
-    private List<Run> run(List<Plan> plans, boolean restart) {
+    /**
+     * Like {@link #run(List)}, with an event when half of the plans have begun.
+     *
+     * @param calm whether plans without faults must commit in spite of the event
+     */
+    List<Run> run(List<Plan> plans, Runnable event, boolean calm) {
         List<Journal> journals = new ArrayList<>();
         List<Runnable> tasks = new ArrayList<>();
         for (Plan plan : plans) {
@@ -69,12 +74,10 @@ final class Probe {
             journals.add(journal);
             tasks.add(() -> bed.run(plan, journal));
         }
-        if (restart) {
-            tasks.add(plans.size() / 2, bed::restartStock);
-        }
-        tasks.add(plans.size() / 3, () -> increments.run(!restart));
+        tasks.add(plans.size() / 2, event);
+        tasks.add(plans.size() / 3, () -> increments.run(calm));
         runAll(tasks);
-        List<Run> judged = new Judging(bed, bed::gone, REST).judge(plans, journals, !restart);
+        List<Run> judged = new Judging(bed, bed::gone, REST).judge(plans, journals, calm);
         journals.forEach(bed::end);
         increments.verify();
         return judged;

@@ -11,6 +11,7 @@ import dev.concordat.verification.site.Host;
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
 import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.ProcessLeash;
 import java.io.IOException;
@@ -25,9 +26,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.core.env.MapPropertySource;
 
 /**
  * The test bed with the probe's {@linkplain Deployment deployed} services and their databases. The shop and a worker
@@ -38,7 +42,9 @@ final class ProbeBed implements Bed, AutoCloseable {
     private static final String STOCK = "probe-stock";
 
     private final Site site = Site.shared();
-    private final ProbeDatabases databases = new ProbeDatabases(site, "probe", List.of(Service.values()));
+    private final ProbeDatabases databases;
+    private final Function<Service, Map<String, String>> further;
+    private final Function<String, Optional<String>> statuses;
     private final FaultyWays ways = new FaultyWays();
     private final Desk desk = new Desk(victim -> false);
     private final Deployment shopDeployment = new Deployment(Host.SHOP, "/shop/");
@@ -51,6 +57,21 @@ final class ProbeBed implements Bed, AutoCloseable {
     private final ConfigurableApplicationContext worker;
 
     ProbeBed() throws IOException {
+        this("probe", service -> Map.of(), Site.shared()::status);
+    }
+
+    /**
+     * Creates a bed with other coordinators.
+     *
+     * @param prefix the prefix of the databases' names
+     * @param further each service's properties that override the usual ones
+     * @param statuses returns the status of a transaction by its id
+     */
+    ProbeBed(String prefix, Function<Service, Map<String, String>> further, Function<String, Optional<String>> statuses)
+            throws IOException {
+        this.databases = new ProbeDatabases(site, prefix, List.of(Service.values()));
+        this.further = further;
+        this.statuses = statuses;
         Path directory = Files.createTempDirectory("concordat-probe-");
         leash = ProcessLeash.around(directory);
         stock = ServiceProcess.start(
@@ -73,12 +94,27 @@ final class ProbeBed implements Bed, AutoCloseable {
         settings.put("concordat.timeout", "15s");
         // A method that returns before phase two may lose an update, and 1 s is too short for a busy machine.
         settings.put("concordat.await-completion", "10s");
+        settings.putAll(further.apply(service));
         return settings;
     }
 
     private static ConfigurableApplicationContext start(Map<String, String> settings) {
         return new SpringApplicationBuilder(ProbeApplication.class)
                 .run(Deployment.arguments(settings).toArray(String[]::new));
+    }
+
+    /** Changes properties of the shop and then of the worker, which calls it, as a Spring Cloud refresh does. */
+    void reconfigure(Map<String, Object> properties) {
+        for (ConfigurableApplicationContext service : List.of(shop, worker)) {
+            service.getEnvironment()
+                    .getPropertySources()
+                    .addFirst(new MapPropertySource(properties.toString(), properties));
+            service.publishEvent(new EnvironmentChangeEvent(service, properties.keySet()));
+        }
+    }
+
+    Collection<Database> databases() {
+        return databases.all();
     }
 
     /** Starts recording a run in all services. */
@@ -145,7 +181,7 @@ final class ProbeBed implements Bed, AutoCloseable {
 
     @Override
     public Optional<Decision> decision(String transaction) {
-        return site.status(transaction).map(status -> switch (status) {
+        return statuses.apply(transaction).map(status -> switch (status) {
             case "committed", "committing" -> Decision.COMMITTED;
             case "aborted", "aborting" -> Decision.ABORTED;
             default -> throw new IllegalStateException("undecided: " + status);

@@ -80,6 +80,10 @@ final class ProbeDatabases {
         return settings;
     }
 
+    Collection<Database> all() {
+        return databases.values();
+    }
+
     private Database at(Service service, Store store) {
         Database database = databases.get(new Place(service, store));
         if (database == null) {
