@@ -66,6 +66,7 @@ const at = id => `/v1/transactions/${encodeURIComponent(id)}`
 export const transactions = filter => get(query('/v1/transactions', filter))
 export const participants = async () => (await get('/v1/participants')).participants
 export const locks = after => get(query('/v1/locks', { after }))
+export const deadlocks = async () => (await get('/v1/deadlocks')).items
 export const cluster = () => get('/v1/cluster')
 export const retry = id => post(`${at(id)}/retry`)
 export const resolve = (id, branch, outcome, reason) =>

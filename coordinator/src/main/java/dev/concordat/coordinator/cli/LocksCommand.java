@@ -2,6 +2,9 @@ package dev.concordat.coordinator.cli;
 
 import dev.concordat.coordinator.cli.audit.judgement.Verdict;
 import dev.concordat.coordinator.cli.client.Answer;
+import dev.concordat.coordinator.cli.client.ClientFailure;
+import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.coordinator.cli.client.Printable;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -10,9 +13,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
-/** Lists one page of locks with their holders and waiters. */
-@Command(name = "locks", description = "list the locks that are held, with their holders and waiters")
+/** Lists one page of locks with their holders and waiters, and the recent deadlocks. */
+@Command(name = "locks", description = "list the locks with their holders and waiters, and recent deadlocks")
 final class LocksCommand implements ShellCommand {
 
     private static final int PAGE = 500;
@@ -27,8 +31,37 @@ final class LocksCommand implements ShellCommand {
         if (page.isProblem()) {
             throw page.failure();
         }
-        session.print(page.body(), () -> text(page.body(), session));
+        JsonNode deadlocks = deadlocks(session);
+        ObjectNode document = page.body().asObject();
+        if (deadlocks != null) {
+            document.set("deadlocks", deadlocks);
+        }
+        session.print(document, () -> text(page.body(), session) + deadlockText(deadlocks, session.now()));
         return Verdict.CLEAN;
+    }
+
+    /** Returns null if they are not available: only a leader has them, and an older version has none. */
+    private static @Nullable JsonNode deadlocks(Session session) {
+        try {
+            Answer answer = session.coordinators().get("v1/deadlocks", "items");
+            return answer.isProblem() ? null : answer.body().path("items");
+        } catch (ClientFailure noLeader) {
+            return null;
+        }
+    }
+
+    private static String deadlockText(@Nullable JsonNode deadlocks, Instant now) {
+        if (deadlocks == null) {
+            return "\nRecent deadlocks are not available.\n";
+        }
+        StringBuilder text = new StringBuilder(deadlocks.isEmpty() ? "" : "\nRecent deadlocks:\n");
+        for (JsonNode deadlock : deadlocks) {
+            String line = Ages.since(instant(deadlock, "at"), now) + " ago, aborted "
+                    + deadlock.path("victim").asString("") + ": "
+                    + deadlock.path("cycle").asString("");
+            text.append(Paragraph.of(Printable.of(line), "  "));
+        }
+        return text.toString();
     }
 
     private static String text(JsonNode page, Session session) {

@@ -178,7 +178,9 @@ class ConsoleTest {
     }
 
     @Test
-    void locksPageShowsHoldersAndWaiters() {
+    void locksPageShowsHoldersWaitersAndDeadlocks() {
+        TransactionId victim = node.newId();
+        node.lockInOppositeOrder(node.idAt(System.currentTimeMillis() - 1_000), victim);
         TransactionId waiter = node.newId();
         var unused = node.log()
                 .append(List.of(new Command.Locking(
@@ -190,7 +192,8 @@ class ConsoleTest {
         try (View view = browser.open(VIEWER, device("desk"))) {
             view.page().navigate(node.base() + "/console/locks");
 
-            assertThat(view.page().locator("td[data-label=Holder]").last()).containsText("job-7");
+            assertThat(view.page().locator("td[data-label=Holder]").nth(1)).containsText("job-7");
+            assertThat(view.page().locator("td[data-label=Aborted]")).containsText(victim.value());
             assertThat(view.page().locator("td[data-label=Waiters]").first()).containsText(waiter.value());
         }
     }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
@@ -157,6 +158,55 @@ class LockApiTest {
         assertThat(waiter.get().status()).isEqualTo(200);
         assertThat(transaction("shop", second, "/commit", "{}").text("status")).isEqualTo("committed");
         assertThat(as("shop", "GET", "/v1/locks/b", null).status()).isEqualTo(404);
+    }
+
+    @Test
+    void locksAreFreeWhenACommitRespondsAsCompleted() throws IOException {
+        try (SmallParticipant bank = new SmallParticipant("done", "")) {
+            as("bank", "PUT", "/v1/participants/bank/instances/1", "{\"url\":\"" + bank.url() + "\",\"ttl\":\"10m\"}");
+            for (int i = 0; i < 10; i++) {
+                TransactionId id = node.newId();
+                assertThat(lock("shop", id, "\"names\":[\"in-turn\"],\"wait\":\"30s\"")
+                                .status())
+                        .isEqualTo(200);
+
+                Answer commit = node.send(
+                        "POST",
+                        "/v1/transactions/" + id + "/commit",
+                        BRANCH.replace("absent", "bank"),
+                        "Authorization",
+                        "Bearer token-of-shop-1234",
+                        "Content-Type",
+                        "application/json",
+                        AwaitHeader.NAME,
+                        AwaitHeader.COMPLETION);
+
+                assertThat(commit.text("status").equals("committed")
+                                && node.log().applied().locks().isHolder(id))
+                        .isFalse();
+            }
+        }
+    }
+
+    @Test
+    void aStoppingNodeSendsItsWaitersAwayAndKeepsItsLocksAcrossTheRestart() throws Exception {
+        Path data = directory.resolve("restarted");
+        String body = "{\"holder\":\"%s\",\"ttl\":\"10m\",\"wait\":\"10m\"}";
+        long token;
+        Future<Answer> waiter;
+        try (RunningNode stopping = RunningNode.start(data)) {
+            token = token(stopping.put("/v1/locks/kept", body.formatted("one")));
+            waiter = callers.submit(() -> stopping.put("/v1/locks/kept", body.formatted("two")));
+            await().atMost(LIMIT)
+                    .until(() -> !stopping.log().applied().locks().waiters().isEmpty());
+        }
+        assertThat(waiter.get().text("detail")).contains("shutting down");
+
+        try (RunningNode restarted = RunningNode.start(data)) {
+            Answer kept = restarted.get("/v1/locks/kept");
+            assertThat(token(kept)).isEqualTo(token);
+            assertThat(kept.json().path("waiters")).isEmpty();
+        }
     }
 
     @Test

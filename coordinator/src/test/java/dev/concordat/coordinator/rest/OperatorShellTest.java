@@ -128,7 +128,7 @@ class OperatorShellTest {
     }
 
     @Test
-    void locksShowsHoldersAndWaiters() throws Exception {
+    void locksShowsHoldersWaitersAndDeadlocks() throws Exception {
         assertThat(run("locks").out()).isEqualTo("No lock is held.\n");
         node.put("/v1/locks/report", "{\"holder\":\"job-7\",\"ttl\":\"10m\"}");
         node.log()
@@ -144,6 +144,15 @@ class OperatorShellTest {
         assertThat(run("locks").out()).containsPattern("report +held +job-7 +- +1 .*min\n +waiting +job-8 .*min\n");
         assertThat(run("locks", "--after=report", "--json").json().path("items"))
                 .isEmpty();
+
+        TransactionId older = node.idAt(System.currentTimeMillis() - 1_000);
+        TransactionId victim = node.newId();
+        node.lockInOppositeOrder(older, victim);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(run("locks").out()).contains("Recent deadlocks:", "aborted " + victim));
+        assertThat(node.post("/v1/transactions/" + older + "/abort", "{}").status())
+                .isEqualTo(200);
     }
 
     private static void awaitState(String transaction, String state) {

@@ -8,6 +8,8 @@ import dev.concordat.coordinator.runtime.AppliedListener;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Effect;
+import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TransactionId;
 import java.io.IOException;
@@ -159,6 +161,20 @@ final class RunningNode implements AutoCloseable {
         byte[] bits = new byte[TransactionId.RANDOM_BYTES];
         random.nextBytes(bits);
         return TransactionId.of(millis, bits);
+    }
+
+    /** Causes a deadlock on the locks {@code x} and {@code y}, whose victim is the younger transaction. */
+    void lockInOppositeOrder(TransactionId one, TransactionId other) {
+        log().append(List.of(locking(one, "x"), locking(other, "y"), locking(one, "y"), locking(other, "x")))
+                .join();
+    }
+
+    private Command locking(TransactionId id, String name) {
+        Duration hour = Duration.ofHours(1);
+        return new Command.Locking(
+                random.nextLong(),
+                new LockOperation.AcquireForTransaction(
+                        new Command.Begin(id, null, hour), List.of(new LockName(name)), hour));
     }
 
     Answer get(String path, String... headers) {
