@@ -66,8 +66,8 @@ public final class LockClient {
         return put(name.path(), maxWait, left -> new TimedLockRequest(holder, ttl, null, left));
     }
 
-    /** Acquires a timed lock without waiting, or with a token renews it. */
-    public Reply put(LockName name, String holder, Duration ttl, @Nullable Long token) {
+    /** Renews a timed lock. With its token, a late duplicate cannot acquire it again. */
+    public Reply renew(LockName name, String holder, Duration ttl, long token) {
         return reply(
                 transport.send("PUT", name.path(), json.write(new TimedLockRequest(holder, ttl, token, null)), BUDGET));
     }
@@ -77,20 +77,23 @@ public final class LockClient {
         return reply(transport.send("DELETE", name.path() + "?token=" + token, null, BUDGET));
     }
 
-    /** A request that waits is not hedged, because its node is expected to be slow. It moves on only after a failure. */
+    /**
+     * An acquisition is not hedged: a node that waits is expected to be slow, and a duplicate that arrives after the release
+     * would acquire a timed lock again. It moves to the next node only after a failure.
+     */
     private Reply put(String path, Duration maxWait, Function<@Nullable Duration, ?> request)
             throws InterruptedException {
         long end = System.nanoTime() + maxWait.toNanos();
-        int turn = 0;
-        for (Duration left = maxWait; left.toMillis() > 0; left = Duration.ofNanos(end - System.nanoTime())) {
-            String body = json.write(request.apply(Duration.ofMillis(left.toMillis())));
-            RequestResult result = transport.sendAndWait(turn++, "PUT", path, Map.of(), body, left.plus(BUDGET));
-            if (result instanceof RequestResult.Answered) {
+        for (int turn = 0; ; turn++) {
+            Duration left = Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
+            String body = json.write(request.apply(left.isZero() ? null : left));
+            RequestResult result = transport.sendAndWait(turn, "PUT", path, Map.of(), body, left.plus(BUDGET));
+            boolean triedEnough = turn >= transport.nodes() - 1 && System.nanoTime() - end > BUDGET.toNanos();
+            if (result instanceof RequestResult.Answered || triedEnough) {
                 return reply(result);
             }
-            TimeUnit.NANOSECONDS.sleep(Math.min(PAUSE.toNanos(), end - System.nanoTime()));
+            TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
         }
-        return reply(transport.send("PUT", path, json.write(request.apply(null)), BUDGET));
     }
 
     private Reply reply(RequestResult result) {

@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.dao.CannotAcquireLockException;
 
 /** Acquires timed locks at the coordinators. Thread-safe. */
 public final class CoordinatorTimedLocks implements DistributedLocks {
@@ -32,9 +33,12 @@ public final class CoordinatorTimedLocks implements DistributedLocks {
 
     @Override
     public Optional<TimedLock> tryAcquire(String name, Duration ttl) {
-        LockName lock = new LockName(name);
-        String holder = newHolder();
-        return granted(lock, holder, client.get().put(lock, holder, ttl, null));
+        try {
+            return tryAcquire(name, ttl, Duration.ZERO);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CannotAcquireLockException("Interrupted while requesting the lock " + name, e);
+        }
     }
 
     @Override
@@ -95,7 +99,7 @@ public final class CoordinatorTimedLocks implements DistributedLocks {
 
         @Override
         public boolean renew(Duration ttl) {
-            LockClient.Reply reply = client.get().put(lock, holder, ttl, token);
+            LockClient.Reply reply = client.get().renew(lock, holder, ttl, token);
             if (!reply.isOk() && !hasEnded(reply)) {
                 throw LockFailures.of(lock, reply);
             }

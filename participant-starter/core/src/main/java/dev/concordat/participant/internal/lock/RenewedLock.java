@@ -38,6 +38,7 @@ record RenewedLock(String name, Shared shared) implements Lock {
         private final Runnable unbind;
         private final Future<?> renewal;
         private final AtomicBoolean lost = new AtomicBoolean();
+        private volatile long renewedAt = System.nanoTime();
         private int count = 1;
 
         Holding(TimedLock lock, Shared shared) {
@@ -50,7 +51,10 @@ record RenewedLock(String name, Shared shared) implements Lock {
 
         private void renew(Duration ttl) {
             try {
-                if (!lost.get() && !lock.renew(ttl)) {
+                long begin = System.nanoTime();
+                if (!lost.get() && lock.renew(ttl)) {
+                    renewedAt = begin;
+                } else {
                     lost.set(true);
                 }
             } catch (RuntimeException e) {
@@ -138,7 +142,8 @@ record RenewedLock(String name, Shared shared) implements Lock {
         holding.renewal.cancel(false);
         holding.unbind.run();
         // Read before the release, after which a renewal that is in flight fails too.
-        boolean wasLost = holding.lost.get();
+        boolean wasLost = holding.lost.get()
+                || System.nanoTime() - holding.renewedAt > shared.ttl().toNanos();
         holding.lock.close();
         if (wasLost) {
             throw new ConcurrentModificationException(
