@@ -22,6 +22,7 @@
     <module>db-migrations</module>
     <module>docs/spec</module>
     <module>participant-starter/core</module>
+    <module>participant-starter/outbox</module>
     <module>participant-starter/test</module>
     <module>participant-starter</module>
     <module>participant-starter/boot3</module>
@@ -133,6 +134,11 @@
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
+        <artifactId>concordat-outbox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
         <artifactId>concordat-spring-boot-starter</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -141,10 +147,15 @@
         <artifactId>concordat-coordinator</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- 4.1.1 of this one module was never published; 4.1.0 is binary compatible. -->
+      <!-- 4.1.1 of these two modules was never published; 4.1.0 is binary compatible. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-webclient</artifactId>
+        <version>4.1.0</version>
+      </dependency>
+      <dependency>
+        <groupId>org.springframework.boot</groupId>
+        <artifactId>spring-boot-amqp</artifactId>
         <version>4.1.0</version>
       </dependency>
       <dependency>

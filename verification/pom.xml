@@ -26,6 +26,7 @@
         <module>stack</module>
         <module>e2e</module>
         <module>kit</module>
+        <module>outbox</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
         <module>bookshop</module>

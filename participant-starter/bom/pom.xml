@@ -35,6 +35,11 @@
       </dependency>
       <dependency>
         <groupId>dev.concordat</groupId>
+        <artifactId>concordat-outbox</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.concordat</groupId>
         <artifactId>concordat-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>

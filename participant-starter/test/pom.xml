@@ -45,5 +45,10 @@
       <artifactId>spring-boot-testcontainers</artifactId>
       <scope>provided</scope>
     </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
+      <artifactId>concordat-outbox</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -253,3 +253,16 @@ tests:
       - eval_time: 2m
         alertname: ConcordatLockHeldTooLong
         exp_alerts: []
+  - name: ConcordatOutboxBacklogOld is raised
+    interval: 5s
+    input_series:
+      - {series: 'concordat_outbox_backlog_age_seconds{job="concordat-service",instance="bank-a"}', values: '600x60'}
+      - {series: 'concordat_outbox_backlog_age_seconds{job="concordat-service",instance="bank-b"}', values: '60x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: ConcordatOutboxBacklogOld
+        exp_alerts:
+          - exp_labels: {job: concordat-service, instance: bank-a, severity: warning}
+            exp_annotations:
+              summary: 'bank-a has had a message unpublished for 10m 0s'
+              runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#messages-are-not-published

@@ -101,3 +101,11 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has had a transaction prepared for {{ $value | humanizeDuration }}'
           runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#a-prepared-transaction-is-old
+
+      - alert: ConcordatOutboxBacklogOld
+        expr: concordat_outbox_backlog_age_seconds > 120
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} has had a message unpublished for {{ $value | humanizeDuration }}'
+          runbook_url: http://127.0.0.1:8700/concordat/docs/runbook.md#messages-are-not-published

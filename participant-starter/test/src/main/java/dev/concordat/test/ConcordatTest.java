@@ -12,7 +12,7 @@ import java.lang.annotation.Target;
  * and must be able to prepare transactions. Inject a {@link ConcordatTester} to script faults and to call the
  * application as a branch.
  *
- * <p>A test fails if it leaves a branch unfinished, and the branch is rolled back before the next test. Tests that
+ * <p>A test fails if it leaves a branch unfinished or a message unpublished, and the kit cleans up before the next test. Tests that
  * share an application context must not run concurrently.
  */
 @Target(ElementType.TYPE)
@@ -27,4 +27,10 @@ public @interface ConcordatTest {
      * transaction, as it does in production.
      */
     boolean stubbedCallees() default true;
+
+    /**
+     * Whether the messages of {@code concordat-outbox} are only recorded, so that the test needs no broker. Sends outside
+     * global transactions are not affected.
+     */
+    boolean stubbedBrokers() default false;
 }

@@ -16,6 +16,7 @@ final class ContextCoordinator implements ConcordatConnectionDetails, AutoClosea
     private static final Set<String> CLUSTERS_IN_USE = ConcurrentHashMap.newKeySet();
 
     private final InMemoryCoordinator coordinator;
+    private final String suffix;
 
     /** The ids are not random, so that the next run recovers what a killed run left in a database. */
     ContextCoordinator(String configuredCluster) {
@@ -24,6 +25,12 @@ final class ContextCoordinator implements ConcordatConnectionDetails, AutoClosea
             cluster = configuredCluster + "-" + number;
         }
         coordinator = new InMemoryCoordinator(cluster);
+        suffix = cluster.substring(configuredCluster.length());
+    }
+
+    /** Returns what distinguishes this context from the other live ones; empty for the first. */
+    String suffix() {
+        return suffix;
     }
 
     InMemoryCoordinator coordinator() {

@@ -5,6 +5,7 @@ import dev.concordat.participant.tcc.TccCompletedEvent;
 import dev.concordat.protocol.TransactionView;
 import dev.concordat.test.CallerTransaction;
 import dev.concordat.test.ConcordatTester;
+import dev.concordat.test.PublishedMessage;
 import dev.concordat.test.internal.coordinator.Faults;
 import dev.concordat.test.internal.coordinator.InMemoryCoordinator;
 import dev.concordat.test.internal.coordinator.Wait;
@@ -102,6 +103,15 @@ final class DefaultTester implements ConcordatTester {
     }
 
     @Override
+    public List<PublishedMessage> publishedMessages() {
+        return context.getBeanProvider(Messages.class).stream()
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "Recording messages needs dev.concordat:concordat-outbox on the class path"))
+                .published();
+    }
+
+    @Override
     public ConcordatConnectionDetails connectionDetails() {
         return context.getBean(ConcordatConnectionDetails.class);
     }
@@ -110,6 +120,7 @@ final class DefaultTester implements ConcordatTester {
     void reset() {
         coordinator.faults().reset();
         completed.clear();
+        context.getBeanProvider(Messages.class).ifAvailable(Messages::reset);
         earlier = coordinator.transactions().views().size();
     }
 }

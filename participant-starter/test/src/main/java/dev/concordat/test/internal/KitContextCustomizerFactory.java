@@ -15,6 +15,7 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.util.ClassUtils;
 
 /** Adds the kit to the context of a {@link ConcordatTest} class. */
 final class KitContextCustomizerFactory implements ContextCustomizerFactory {
@@ -23,11 +24,11 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
     public @Nullable ContextCustomizer createContextCustomizer(
             Class<?> testClass, List<ContextConfigurationAttributes> attributes) {
         ConcordatTest annotation = TestContextAnnotationUtils.findMergedAnnotation(testClass, ConcordatTest.class);
-        return annotation == null ? null : new Customizer(annotation.stubbedCallees());
+        return annotation == null ? null : new Customizer(annotation.stubbedCallees(), annotation.stubbedBrokers());
     }
 
     /** A record, because its equality is part of the key under which Spring caches the context. */
-    private record Customizer(boolean stubbedCallees) implements ContextCustomizer {
+    private record Customizer(boolean stubbedCallees, boolean stubbedBrokers) implements ContextCustomizer {
 
         @Override
         public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration merged) {
@@ -45,6 +46,9 @@ final class KitContextCustomizerFactory implements ContextCustomizerFactory {
             AnnotatedBeanDefinitionReader reader =
                     new AnnotatedBeanDefinitionReader((BeanDefinitionRegistry) context.getBeanFactory(), environment);
             reader.register(KitConfiguration.class);
+            if (ClassUtils.isPresent("dev.concordat.outbox.OutboxHeaders", context.getClassLoader())) {
+                OutboxRecorder.register(reader, stubbedBrokers, context);
+            }
             if (stubbedCallees) {
                 reader.register(StubsConfiguration.class);
             }

@@ -1,6 +1,7 @@
 package dev.concordat.test.internal;
 
 import dev.concordat.test.ConcordatTest;
+import org.springframework.context.ApplicationContext;
 import org.springframework.test.context.TestContext;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.support.AbstractTestExecutionListener;
@@ -36,7 +37,7 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
             if (failure != null) {
                 Traps.explain(failure).map(IllegalStateException::new).ifPresent(failure::addSuppressed);
             }
-            test.getApplicationContext().getBean(Leftovers.class).verifyNone();
+            verifyNothingLeft(test.getApplicationContext());
         }
     }
 
@@ -44,10 +45,18 @@ final class KitTestExecutionListener extends AbstractTestExecutionListener {
     public void afterTestMethod(TestContext test) {
         if (isActive(test)) {
             try {
-                test.getApplicationContext().getBean(Leftovers.class).verifyNone();
+                verifyNothingLeft(test.getApplicationContext());
             } finally {
                 test.getApplicationContext().getBean(DefaultTester.class).reset();
             }
+        }
+    }
+
+    private static void verifyNothingLeft(ApplicationContext context) {
+        try {
+            context.getBean(Leftovers.class).verifyNone();
+        } finally {
+            context.getBeanProvider(Messages.class).ifAvailable(Messages::verifyNoneLeft);
         }
     }
 

@@ -40,7 +40,7 @@ class ConfigurationPageTest {
         assertThat(Files.readString(PAGE))
                 .as("run this test with -Dconfiguration.write and check the difference in")
                 .isEqualTo(renewed);
-        assertThat(TABLE.matcher(page).results()).hasSize(2);
+        assertThat(TABLE.matcher(page).results()).hasSize(3);
     }
 
     private static String table(String owner) {

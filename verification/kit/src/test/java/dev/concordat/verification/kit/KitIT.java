@@ -135,6 +135,16 @@ class KitIT extends Shop.OnPostgres {
     }
 
     @Test
+    void transactionLockEndsWithItsTransaction() {
+        orders.locked("book", () -> orders.place("book", () -> {}));
+        orders.locked("book", () -> {});
+
+        assertThat(orders.has("book")).isTrue();
+        assertThat(concordat.transactions()).hasSize(2).noneMatch(view -> view.status()
+                .equals("active"));
+    }
+
+    @Test
     void callsAnEndpointAsABranch() throws Exception {
         CallerTransaction transaction = concordat.begin();
 

@@ -28,7 +28,9 @@ final class RealCoordinator {
                     new JavaProcess.Command(
                             "coordinator",
                             List.of(),
-                            Path.of("../../coordinator/target/concordat-coordinator.jar"),
+                            Path.of(
+                                    System.getProperty("concordat.repository", "../.."),
+                                    "coordinator/target/concordat-coordinator.jar"),
                             UnpackedJar.SMALL,
                             List.of(
                                     "--server.port=" + url.getPort(),

@@ -52,6 +52,11 @@ class Shop {
             more.run();
         }
 
+        @GlobalTransactional(locks = "'stock:' + #item")
+        public void locked(String item, Runnable work) {
+            work.run();
+        }
+
         public boolean has(String item) {
             return jdbc.sql("select count(*) from orders where item = ?")
                             .param(item)

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.context;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
+import org.springframework.transaction.TransactionStatus;
 
 /**
  * Tracks the local transactions that Spring has begun on the current thread and not yet completed. The innermost one is
@@ -38,6 +40,16 @@ public final class LocalTransactions implements TransactionExecutionListener {
         this.queues = queues;
     }
 
+    /** A write that must follow all others of a local transaction. */
+    public interface LastWrite {
+
+        /** Called after the flush and the synchronizations' callbacks, right before the commit. An exception rolls back. */
+        void write();
+
+        /** Called when the local transaction has ended, whether or not {@link #write} ran. A failed commit counts as false. */
+        void completed(boolean committed);
+    }
+
     /** A local transaction that Spring has begun. */
     public static final class Begun {
 
@@ -49,6 +61,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
         private final int standingBefore;
         private boolean ending;
         private boolean committing;
+        private final List<LastWrite> lastWrites = new ArrayList<>(0);
 
         private Begun(LocalTransactions manager, TransactionExecution execution, @Nullable BranchScope scope) {
             this.manager = manager;
@@ -103,7 +116,25 @@ public final class LocalTransactions implements TransactionExecutionListener {
             return !execution.isCompleted();
         }
 
+        /** Whether its commit or rollback has started, so that it accepts no more work. */
+        public boolean isEnding() {
+            return ending;
+        }
+
+        /** Adds a write to the end of this transaction. */
+        public void writeLast(LastWrite write) {
+            lastWrites.add(write);
+        }
+
+        private void runLastWrites() {
+            if (!lastWrites.isEmpty() && execution instanceof TransactionStatus status) {
+                status.flush();
+            }
+            lastWrites.forEach(LastWrite::write);
+        }
+
         private void hasCommitted() {
+            lastWrites.forEach(write -> write.completed(true));
             if (scope != null && !independent && scope.book().misses()) {
                 scope.book().succeeded(LocalWorks.current());
             }
@@ -115,6 +146,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
          * was recorded during this transaction.
          */
         private void isRolledBack() {
+            lastWrites.forEach(write -> write.completed(false));
             if (scope != null
                     && !independent
                     && (manager.queues || scope.book().standing() > standingBefore)
@@ -163,6 +195,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
     @Override
     public void beforeCommit(TransactionExecution transaction) {
+        innermost().filter(begun -> begun.execution.equals(transaction)).ifPresent(Begun::runLastWrites);
         ending(transaction, true);
     }
 

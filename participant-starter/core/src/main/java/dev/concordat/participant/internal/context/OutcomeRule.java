@@ -43,7 +43,7 @@ final class OutcomeRule {
             if (sendsAfterCommit(type)) {
                 LOG.warn(
                         "A non-JDBC resource commits with the local transaction, when the branch is prepared, and is"
-                                + " not rolled back if the global transaction aborts. Use an outbox instead, type={}",
+                                + " not rolled back if the global transaction aborts. Add dev.concordat:concordat-outbox, and send through a template bean, type={}",
                         type.getName());
             }
             return false;

@@ -50,6 +50,11 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         }
     }
 
+    /** Returns whether the connection comes from a DataSource that participates. */
+    public static boolean enlists(Connection connection) throws SQLException {
+        return connection.isWrapperFor(EnlistingConnection.class);
+    }
+
     /** Wraps the connection unless it already enlists. A lazy connection is not fetched for this check. */
     private Connection enlisting(Connection connection, Again again) throws SQLException {
         boolean enlists = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)

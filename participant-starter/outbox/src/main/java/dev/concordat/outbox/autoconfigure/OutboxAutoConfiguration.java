@@ -1,0 +1,134 @@
+package dev.concordat.outbox.autoconfigure;
+
+import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.capture.HeldBranches;
+import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.outbox.internal.jms.JmsPostProcessor;
+import dev.concordat.outbox.internal.kafka.KafkaPostProcessor;
+import dev.concordat.outbox.internal.rabbit.RabbitPostProcessor;
+import dev.concordat.outbox.internal.relay.OutboxMetrics;
+import dev.concordat.outbox.internal.relay.RelayHook;
+import dev.concordat.outbox.internal.relay.RelaySettings;
+import dev.concordat.outbox.internal.relay.Relays;
+import dev.concordat.outbox.internal.store.HeldRows;
+import dev.concordat.outbox.internal.store.OutboxStores;
+import dev.concordat.participant.autoconfigure.ConcordatProperties;
+import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
+import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.spi.Enlister;
+import io.micrometer.observation.ObservationRegistry;
+import java.util.List;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.sql.init.DatabaseInitializationMode;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Auto-configures the outbox for the brokers whose Spring libraries are on the class path. */
+@AutoConfiguration(
+        afterName = "dev.concordat.participant.autoconfigure.ParticipantAutoConfiguration",
+        beforeName = "dev.concordat.participant.autoconfigure.ResourceAutoConfiguration")
+@ConditionalOnProperty(
+        name = {"concordat.enabled", "concordat.outbox.enabled"},
+        matchIfMissing = true)
+@EnableConfigurationProperties(OutboxProperties.class)
+class OutboxAutoConfiguration {
+
+    @Bean
+    Channels concordatOutboxChannels() {
+        return new Channels();
+    }
+
+    @Bean
+    OutboxStores concordatOutboxStores(
+            ObjectProvider<DataSourceRegistry> registry,
+            Identity identity,
+            ConcordatProperties properties,
+            ObjectProvider<RelayHook> hook) {
+        DataSourceRegistry databases = registry.getIfAvailable();
+        ConcordatProperties.Participant participant = properties.participant();
+        return new OutboxStores(
+                () -> databases == null
+                        ? List.of()
+                        : databases.members().stream()
+                                .filter(member -> !member.database().isStandby())
+                                .map(member -> member.database().phaseTwo())
+                                .toList(),
+                hook.getIfAvailable(() -> RelayHook.NONE)
+                        .owner(identity.participant().value()),
+                participant.migrate() && participant.initializeSchema() == DatabaseInitializationMode.ALWAYS);
+    }
+
+    @Bean
+    Outbox concordatOutbox(
+            ObjectProvider<OutboxStores> stores,
+            ObjectProvider<Enlister> enlister,
+            ObjectProvider<HeldRows> rows,
+            ObjectProvider<ObservationRegistry> observations,
+            OutboxProperties properties) {
+        return new Outbox(
+                SingletonSupplier.of(() -> new HeldBranches(stores.getObject(), enlister::getObject, rows::getObject))
+                        ::obtain,
+                SingletonSupplier.of(() -> observations.getIfUnique(() -> ObservationRegistry.NOOP))::obtain,
+                properties.maxMessageSize().toBytes());
+    }
+
+    @Bean
+    @ConditionalOnBean(DataSourceRegistry.class)
+    HeldRows concordatOutboxHeldRows(OutboxStores stores) {
+        return new HeldRows(stores);
+    }
+
+    @Bean
+    Relays concordatOutboxRelays(
+            OutboxStores stores, Channels channels, OutboxProperties properties, ObjectProvider<RelayHook> hook) {
+        return new Relays(
+                stores,
+                channels,
+                new RelaySettings(
+                        properties.pollInterval(), properties.batchSize(), hook.getIfAvailable(() -> RelayHook.NONE)));
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "io.micrometer.core.instrument.binder.MeterBinder")
+    static class MetricsConfiguration {
+        @Bean
+        OutboxMetrics concordatOutboxMetrics(ObjectProvider<OutboxStores> stores, ObjectProvider<Relays> relays) {
+            return new OutboxMetrics(
+                    SingletonSupplier.of(stores::getObject)::obtain, SingletonSupplier.of(relays::getObject)::obtain);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.kafka.core.KafkaTemplate")
+    static class KafkaConfiguration {
+        @Bean
+        static KafkaPostProcessor concordatKafkaPostProcessor(ListableBeanFactory beans) {
+            return new KafkaPostProcessor(beans);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.amqp.rabbit.core.RabbitTemplate")
+    static class RabbitConfiguration {
+        @Bean
+        static RabbitPostProcessor concordatRabbitPostProcessor(ListableBeanFactory beans) {
+            return new RabbitPostProcessor(beans);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = {"org.springframework.jms.core.JmsTemplate", "jakarta.jms.Message"})
+    static class JmsConfiguration {
+        @Bean
+        static JmsPostProcessor concordatJmsPostProcessor(ListableBeanFactory beans) {
+            return new JmsPostProcessor(beans);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.concordat.outbox.internal;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.core.NestedExceptionUtils;
+
+/** The results of publishing one batch. A message without a result stays in the outbox. Not thread-safe. */
+public final class Receipts {
+
+    private final List<Message> published = new ArrayList<>();
+    private final Map<Long, Failure> failures = new LinkedHashMap<>();
+
+    /** The first message of a lane that could not be published. */
+    public record Failure(Message message, String error) {}
+
+    /** Records the broker's acknowledgement. After a failure in its lane the message is kept, to be repeated in order. */
+    public void acknowledged(Message message) {
+        if (!isBlocked(message)) {
+            published.add(message);
+        }
+    }
+
+    /** Records a failure, which blocks the rest of the lane. */
+    public void failed(Message message, String error) {
+        failures.putIfAbsent(message.lane(), new Failure(message, error));
+    }
+
+    /** Whether a message of the same lane has failed. */
+    public boolean isBlocked(Message message) {
+        return failures.containsKey(message.lane());
+    }
+
+    /** Returns the messages that the broker has acknowledged. */
+    public List<Message> published() {
+        return published;
+    }
+
+    /** Returns one failure per blocked lane. */
+    public Collection<Failure> failures() {
+        return failures.values();
+    }
+
+    /** Describes a failure by its root cause. */
+    public static String describe(Throwable failure) {
+        return NestedExceptionUtils.getMostSpecificCause(failure).toString();
+    }
+}

@@ -1,0 +1,105 @@
+package dev.concordat.outbox.internal.capture;
+
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.BranchId;
+import io.micrometer.observation.Observation;
+import io.micrometer.observation.ObservationRegistry;
+import io.micrometer.observation.transport.SenderContext;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.WeakHashMap;
+import java.util.function.Supplier;
+
+/**
+ * Stores the messages that the application sends inside a global transaction. They join the current local transaction.
+ * Those sent without one form one branch of their own. Thread-safe.
+ */
+public final class Outbox {
+
+    private final Supplier<HeldBranches> held;
+    private final Supplier<ObservationRegistry> observations;
+    private final long maxBytes;
+    private final Map<BranchScope, ScopeMessages> scopes = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /** Serializes a message. */
+    @FunctionalInterface
+    public interface Encoder {
+        /** Returns the message, with those of the given headers added that it does not have; the id replaces any other. */
+        Message encode(String id, Map<String, String> headers);
+    }
+
+    /** Creates an outbox for messages of at most {@code maxBytes}. */
+    public Outbox(Supplier<HeldBranches> held, Supplier<ObservationRegistry> observations, long maxBytes) {
+        this.held = held;
+        this.observations = observations;
+        this.maxBytes = maxBytes;
+    }
+
+    /**
+     * Returns whether a send on this thread must be stored.
+     *
+     * @throws dev.concordat.participant.StrayThreadException on a thread that was started in a transaction without its context
+     */
+    public static boolean applies() {
+        if (BranchScope.current().isPresent()) {
+            return true;
+        }
+        BranchScope.refuseOnStrayThread();
+        return false;
+    }
+
+    /** Returns the exception for a send that the outbox cannot store. */
+    public static BranchRefusedException refusal(String reason) {
+        return new BranchRefusedException(BranchScope.current().orElseThrow().transaction(), reason, null);
+    }
+
+    /** Returns the exception for an operation that cannot wait for the commit. */
+    public static BranchRefusedException unsupported(String operation) {
+        return refusal(
+                operation + " needs the broker immediately, but the outbox publishes only after the commit. Use a plain"
+                        + " send, or give up atomicity for it with @GlobalTransactional(propagation = NOT_SUPPORTED)");
+    }
+
+    /** Adds a message to the current global transaction. */
+    public void send(Encoder encoder) {
+        BranchScope scope = BranchScope.current().orElseThrow();
+        if (scope.isReadOnly()) {
+            throw scope.rejectWrite("it tried to send a message", null);
+        }
+        ScopeMessages ofScope = scopes.computeIfAbsent(scope, key -> new ScopeMessages());
+        String id = scope.transaction() + ":"
+                + scope.book().own().map(BranchId::value).orElse("0") + ":" + ofScope.nextNumber();
+        Message message = encoder.encode(id, traceHeaders());
+        if (message.size() > maxBytes) {
+            throw refusal("the message to '" + message.destination() + "' has " + message.size()
+                    + " bytes with its headers, and" + " concordat.outbox.max-message-size allows " + maxBytes
+                    + ". Send a reference to the data, or raise the limit");
+        }
+        LocalMessages local = LocalMessages.current(held.get());
+        if (local != null) {
+            local.add(message);
+        } else {
+            ofScope.store(message, scope, held.get());
+        }
+    }
+
+    /** Returns the headers that continue the current trace, which the relay's thread does not have. */
+    private Map<String, String> traceHeaders() {
+        Map<String, String> headers = new LinkedHashMap<>();
+        Observation.createNotStarted(
+                        "concordat.outbox.send",
+                        () -> {
+                            SenderContext<Map<String, String>> context =
+                                    new SenderContext<>((carrier, name, value) -> headers.put(name, value));
+                            context.setCarrier(headers);
+                            return context;
+                        },
+                        observations.get())
+                .start()
+                .stop();
+        return headers;
+    }
+}

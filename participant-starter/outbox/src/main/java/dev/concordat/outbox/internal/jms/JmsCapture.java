@@ -1,0 +1,88 @@
+package dev.concordat.outbox.internal.jms;
+
+import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.participant.internal.context.BranchScope;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.Set;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.BeanUtils;
+import org.springframework.jms.connection.JmsResourceHolder;
+import org.springframework.jms.core.JmsTemplate;
+import org.springframework.jms.support.destination.DestinationResolver;
+import org.springframework.objenesis.SpringObjenesis;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Runs the sends of a {@code JmsTemplate} on a copy that is connected to the outbox, while a global transaction is active. */
+final class JmsCapture implements MethodInterceptor {
+
+    private static final Set<String> CAPTURED = Set.of(
+            "send", "convertAndSend", "execute", "sendAndReceive", "getConnectionFactory", "getDestinationResolver");
+    private static final SpringObjenesis OBJENESIS = new SpringObjenesis();
+
+    /** The template's own resolver may cache what it resolves, so it runs only when the message is published. */
+    private static final DestinationResolver BY_NAME =
+            (session, name, pubSub) -> new StoredDestination(name, pubSub, true).proxy();
+
+    private final JmsTemplate template;
+    private final ConnectionFactory storing;
+
+    JmsCapture(JmsTemplate template, ConnectionFactory storing) {
+        this.template = template;
+        this.storing = storing;
+    }
+
+    @Override
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        String method = call.getMethod().getName();
+        // A JmsClient copies the template through its getters, for each destination.
+        if (!CAPTURED.contains(method)
+                || !(method.startsWith("get") ? BranchScope.current().isPresent() : Outbox.applies())) {
+            return call.proceed();
+        }
+        if (method.equals("sendAndReceive")) {
+            throw Outbox.unsupported("JmsTemplate.sendAndReceive");
+        }
+        JmsTemplate copy = OBJENESIS.newInstance(template.getClass());
+        ReflectionUtils.doWithFields(
+                template.getClass(),
+                field -> copyField(field, copy),
+                field -> !Modifier.isStatic(field.getModifiers()));
+        copy.setConnectionFactory(storing);
+        copy.setDestinationResolver(BY_NAME);
+        copy.setSessionTransacted(false);
+        // With a session bound already, Spring registers no synchronization, which the starter would warn about.
+        boolean bind = !method.startsWith("get") && !TransactionSynchronizationManager.hasResource(storing);
+        if (bind) {
+            Connection connection = storing.createConnection();
+            TransactionSynchronizationManager.bindResource(
+                    storing, new JmsResourceHolder(connection, connection.createSession()));
+        }
+        try {
+            return AopUtils.invokeJoinpointUsingReflection(copy, call.getMethod(), call.getArguments());
+        } finally {
+            if (bind) {
+                TransactionSynchronizationManager.unbindResource(storing);
+            }
+        }
+    }
+
+    /** The copy has the template's class, so that overridden methods apply. Inner objects of the template are created anew. */
+    private void copyField(Field field, JmsTemplate copy) throws IllegalAccessException {
+        ReflectionUtils.makeAccessible(field);
+        Object value = field.get(template);
+        if (value != null
+                && ClassUtils.isInnerClass(value.getClass())
+                && value.getClass().getEnclosingClass() == JmsTemplate.class) {
+            value = BeanUtils.instantiateClass(value.getClass().getDeclaredConstructors()[0], copy);
+        }
+        field.set(copy, value);
+    }
+}

@@ -1,0 +1,27 @@
+package dev.concordat.outbox.internal.jms;
+
+import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.jms.core.JmsTemplate;
+
+/** Adds the outbox to every {@code JmsTemplate} bean. */
+public final class JmsPostProcessor extends TemplatePostProcessor<JmsTemplate> {
+
+    private final ListableBeanFactory beans;
+
+    /** Creates a post-processor. */
+    public JmsPostProcessor(ListableBeanFactory beans) {
+        super(JmsTemplate.class, beans);
+        this.beans = beans;
+    }
+
+    @Override
+    protected MethodInterceptor capture(JmsTemplate template, String name) {
+        JmsChannel channel = new JmsChannel("jms:" + name, template);
+        beans.getBean(Channels.class).add(channel);
+        return new JmsCapture(template, new StoringConnections(channel.name(), beans.getBean(Outbox.class)).factory());
+    }
+}

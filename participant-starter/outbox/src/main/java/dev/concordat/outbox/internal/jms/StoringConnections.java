@@ -1,0 +1,135 @@
+package dev.concordat.outbox.internal.jms;
+
+import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.participant.internal.context.BranchScope;
+import jakarta.jms.BytesMessage;
+import jakarta.jms.CompletionListener;
+import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
+import jakarta.jms.DeliveryMode;
+import jakarta.jms.Destination;
+import jakarta.jms.JMSException;
+import jakarta.jms.MapMessage;
+import jakarta.jms.MessageProducer;
+import jakarta.jms.ObjectMessage;
+import jakarta.jms.Session;
+import jakarta.jms.TextMessage;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The part of a JMS provider that sending needs. It stores messages in the outbox and contacts no broker. */
+final class StoringConnections {
+
+    private final String channel;
+    private final Outbox outbox;
+
+    /** Handles a call by the method's name. */
+    @FunctionalInterface
+    interface Calls {
+        @Nullable
+        Object call(String method, @Nullable Object[] arguments) throws JMSException, IOException;
+    }
+
+    StoringConnections(String channel, Outbox outbox) {
+        this.channel = channel;
+        this.outbox = outbox;
+    }
+
+    ConnectionFactory factory() {
+        return implement(ConnectionFactory.class, (method, arguments) -> {
+            if (BranchScope.current().isEmpty()) {
+                throw new IllegalStateException(
+                        "This JMS client was obtained inside a global transaction and cannot be used outside one");
+            }
+            return implement(Connection.class, this::connection);
+        });
+    }
+
+    private @Nullable Object connection(String method, @Nullable Object[] arguments) {
+        return switch (method) {
+            case "createSession" -> implement(Session.class, this::session);
+            case "start", "stop", "close" -> null;
+            default -> throw Outbox.unsupported("Connection." + method);
+        };
+    }
+
+    private @Nullable Object session(String method, @Nullable Object[] arguments) throws JMSException {
+        return switch (method) {
+            case "createProducer" -> producer((Destination) arguments[0]);
+            case "createQueue", "createTopic" ->
+                new StoredDestination(String.valueOf(arguments[0]), method.equals("createTopic"), false).proxy();
+            case "createMessage" -> DraftMessage.create(jakarta.jms.Message.class, arguments);
+            case "createTextMessage" -> DraftMessage.create(TextMessage.class, arguments);
+            case "createBytesMessage" -> DraftMessage.create(BytesMessage.class, arguments);
+            case "createMapMessage" -> DraftMessage.create(MapMessage.class, arguments);
+            case "createObjectMessage" -> DraftMessage.create(ObjectMessage.class, arguments);
+            case "createStreamMessage" ->
+                throw Outbox.refusal("the outbox cannot store a StreamMessage. Use a BytesMessage");
+            case "getTransacted" -> false;
+            case "getAcknowledgeMode" -> Session.AUTO_ACKNOWLEDGE;
+            case "commit", "close" -> null;
+            default -> throw Outbox.unsupported("Session." + method);
+        };
+    }
+
+    private MessageProducer producer(@Nullable Destination fixed) {
+        Map<String, @Nullable Object> settings = new HashMap<>(Map.of(
+                "DeliveryMode",
+                DeliveryMode.PERSISTENT,
+                "Priority",
+                jakarta.jms.Message.DEFAULT_PRIORITY,
+                "TimeToLive",
+                0L,
+                "DeliveryDelay",
+                0L));
+        settings.put("Destination", fixed);
+        return implement(MessageProducer.class, (method, arguments) -> {
+            if (method.startsWith("set")) {
+                settings.put(method.substring(3), arguments[0]);
+            } else if (method.equals("send")) {
+                send(new HashMap<>(settings), arguments);
+            }
+            return method.startsWith("get") ? settings.get(method.substring(3)) : null;
+        });
+    }
+
+    /** All overloads have the form [destination,] message [, deliveryMode, priority, timeToLive]. */
+    private void send(Map<String, @Nullable Object> settings, @Nullable Object[] arguments) throws JMSException {
+        if (arguments[arguments.length - 1] instanceof CompletionListener) {
+            throw Outbox.unsupported("An asynchronous send");
+        }
+        int first = arguments[0] instanceof Destination ? 1 : 0;
+        if (arguments.length > first + 1) {
+            settings.put("DeliveryMode", arguments[first + 1]);
+            settings.put("Priority", arguments[first + 2]);
+            settings.put("TimeToLive", arguments[first + 3]);
+        }
+        JmsEnvelope.Delivery delivery = new JmsEnvelope.Delivery(
+                number(settings, "DeliveryMode").intValue(),
+                number(settings, "Priority").intValue(),
+                number(settings, "TimeToLive").longValue(),
+                number(settings, "DeliveryDelay").longValue());
+        StoredDestination destination = StoredDestination.of(first == 1 ? arguments[0] : settings.get("Destination"));
+        jakarta.jms.Message message = (jakarta.jms.Message) Objects.requireNonNull(arguments[first]);
+        outbox.send((id, trace) -> JmsEnvelope.encode(message, destination, delivery, channel, id, trace));
+    }
+
+    private static Number number(Map<String, @Nullable Object> settings, String name) {
+        return (Number) Objects.requireNonNull(settings.get(name));
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    static <T> T implement(Class<T> type, Calls calls) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> switch (method.getName()) {
+                    case "equals" -> self == arguments[0];
+                    case "hashCode" -> System.identityHashCode(self);
+                    case "toString" -> "outbox " + type.getSimpleName();
+                    default -> calls.call(method.getName(), arguments == null ? new Object[0] : arguments);
+                }));
+    }
+}

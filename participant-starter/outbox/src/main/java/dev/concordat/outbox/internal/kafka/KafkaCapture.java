@@ -1,0 +1,88 @@
+package dev.concordat.outbox.internal.kafka;
+
+import dev.concordat.outbox.internal.capture.Outbox;
+import java.lang.reflect.Proxy;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.apache.kafka.clients.producer.Callback;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.kafka.core.ProducerFactory;
+import org.springframework.kafka.core.ProducerPostProcessor;
+import org.springframework.kafka.requestreply.ReplyingKafkaTemplate;
+import org.springframework.kafka.support.KafkaHeaders;
+import org.springframework.util.ReflectionUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/** Wraps a factory's producers, so that they store records in the outbox while a global transaction is active. */
+final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V> {
+
+    private final ProducerFactory<K, V> factory;
+    private final String channel;
+    private final Outbox outbox;
+
+    KafkaCapture(ProducerFactory<K, V> factory, String channel, Outbox outbox) {
+        this.factory = factory;
+        this.channel = channel;
+        this.outbox = outbox;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    boolean belongsTo(ProducerFactory<?, ?> other) {
+        return factory == other;
+    }
+
+    @Override
+    @SuppressWarnings({"unchecked", "ReferenceEquality"})
+    public Producer<K, V> apply(Producer<K, V> producer) {
+        SingletonSupplier<RecordEncoder<K, V>> encoder =
+                SingletonSupplier.of(() -> new RecordEncoder<>(producer, factory.getConfigurationProperties()));
+        return (Producer<K, V>) Proxy.newProxyInstance(
+                Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, (self, method, arguments) -> {
+                    if (method.getName().equals("send") && Outbox.applies()) {
+                        return store(
+                                encoder.obtain(),
+                                (ProducerRecord<K, V>) arguments[0],
+                                arguments.length > 1 ? (Callback) arguments[1] : null);
+                    }
+                    if (ReflectionUtils.isEqualsMethod(method)) {
+                        return self == arguments[0];
+                    }
+                    return AopUtils.invokeJoinpointUsingReflection(producer, method, arguments);
+                });
+    }
+
+    /** Completes the send immediately and without an offset, so that a caller that waits for it does not block. */
+    private Future<RecordMetadata> store(
+            RecordEncoder<K, V> encoder, ProducerRecord<K, V> record, @Nullable Callback callback) {
+        if (record.headers().lastHeader(KafkaHeaders.REPLY_TOPIC) != null && isRequestReply()) {
+            throw Outbox.unsupported("sendAndReceive");
+        }
+        outbox.send((id, headers) -> encoder.encode(record, channel, id, headers));
+        RecordMetadata metadata = new RecordMetadata(
+                new TopicPartition(
+                        record.topic(),
+                        Objects.requireNonNullElse(record.partition(), RecordMetadata.UNKNOWN_PARTITION)),
+                -1,
+                0,
+                -1,
+                -1,
+                -1);
+        if (callback != null) {
+            callback.onCompletion(metadata, null);
+        }
+        return CompletableFuture.completedFuture(metadata);
+    }
+
+    /** A record may name a reply topic without its sender waiting for the reply. */
+    private static boolean isRequestReply() {
+        return StackWalker.getInstance()
+                .walk(frames ->
+                        frames.anyMatch(frame -> frame.getClassName().equals(ReplyingKafkaTemplate.class.getName())));
+    }
+}

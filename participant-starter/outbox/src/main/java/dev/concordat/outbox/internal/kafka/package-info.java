@@ -1,0 +1,5 @@
+/** Captures and publishes Kafka records. */
+@NullMarked
+package dev.concordat.outbox.internal.kafka;
+
+import org.jspecify.annotations.NullMarked;

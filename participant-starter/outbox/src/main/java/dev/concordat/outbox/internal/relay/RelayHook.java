@@ -1,0 +1,23 @@
+package dev.concordat.outbox.internal.relay;
+
+import dev.concordat.outbox.internal.Channel;
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.outbox.internal.Receipts;
+import java.util.List;
+
+/** Lets the test kit observe or replace the brokers. */
+public interface RelayHook {
+
+    /** The behaviour without the test kit. */
+    RelayHook NONE = new RelayHook() {};
+
+    /** Returns the name under which this application stores and publishes messages. */
+    default String owner(String participant) {
+        return participant;
+    }
+
+    /** Publishes a batch as {@link Channel#publish} does. */
+    default void publish(Channel channel, List<Message> messages, Receipts receipts) throws Exception {
+        channel.publish(messages, receipts);
+    }
+}

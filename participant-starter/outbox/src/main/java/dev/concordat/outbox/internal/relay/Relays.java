@@ -1,0 +1,121 @@
+package dev.concordat.outbox.internal.relay;
+
+import dev.concordat.outbox.internal.Channel;
+import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.store.OutboxStore;
+import dev.concordat.outbox.internal.store.OutboxStores;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.spi.OutcomeListener;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+
+/** Runs one relay per database and channel, so that an unreachable broker or database delays no other. Thread-safe. */
+public final class Relays implements SmartLifecycle, OutcomeListener {
+
+    /** Stops after phase two, and before the brokers' connection factories. */
+    private static final int PHASE = Integer.MIN_VALUE + 500;
+
+    private static final Duration SHUTDOWN = Duration.ofSeconds(3);
+
+    private final OutboxStores stores;
+    private final Channels channels;
+    private final RelaySettings settings;
+    private final LongAdder published = new LongAdder();
+    private final Map<Route, Relay> relays = new ConcurrentHashMap<>();
+    private volatile @Nullable ScheduledExecutorService supervisor;
+
+    private record Route(OutboxStore store, Channel channel) {}
+
+    /** Creates the relays, which do not run yet. */
+    public Relays(OutboxStores stores, Channels channels, RelaySettings settings) {
+        this.stores = stores;
+        this.channels = channels;
+        this.settings = settings;
+    }
+
+    /** Returns how many messages this instance has published. */
+    public long published() {
+        return published.sum();
+    }
+
+    @Override
+    public void onOutcome(BranchKey branch, boolean committed) {
+        if (committed) {
+            relays.values().forEach(Relay::wake);
+        }
+    }
+
+    @Override
+    public synchronized void start() {
+        stores.locate();
+        CustomizableThreadFactory threads = new CustomizableThreadFactory("concordat-outbox-");
+        threads.setDaemon(true);
+        ScheduledExecutorService started = Executors.newSingleThreadScheduledExecutor(threads);
+        supervisor = started;
+        followRoutes();
+        var unused = started.scheduleWithFixedDelay(this::followRoutes, 1, 1, TimeUnit.SECONDS);
+    }
+
+    /** Databases and templates can come and go while the application runs. */
+    private synchronized void followRoutes() {
+        if (!isRunning()) {
+            return;
+        }
+        Set<Route> wanted = new HashSet<>();
+        stores.all().forEach(store -> channels.all().forEach(channel -> wanted.add(new Route(store, channel))));
+        for (Route route : wanted) {
+            if (!relays.containsKey(route)) {
+                Relay relay = new Relay(route.store(), route.channel(), settings, published);
+                relays.put(route, relay);
+                relay.start();
+            }
+        }
+        relays.forEach((route, relay) -> {
+            if (!wanted.contains(route)) {
+                relay.finish();
+            }
+        });
+        relays.keySet().retainAll(wanted);
+    }
+
+    @Override
+    public synchronized void stop() {
+        ScheduledExecutorService running = supervisor;
+        if (running == null) {
+            return;
+        }
+        supervisor = null;
+        running.shutdownNow();
+        relays.values().forEach(Relay::finish);
+        long deadline = System.nanoTime() + SHUTDOWN.toNanos();
+        try {
+            for (Relay relay : relays.values()) {
+                relay.awaitEnd(deadline);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        relays.clear();
+        channels.all().forEach(Channel::close);
+    }
+
+    @Override
+    public boolean isRunning() {
+        return supervisor != null;
+    }
+
+    @Override
+    public int getPhase() {
+        return PHASE;
+    }
+}

@@ -1,0 +1,79 @@
+package dev.concordat.outbox.internal.store;
+
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.spi.Enlistment;
+import java.sql.Connection;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.dao.DataAccessResourceFailureException;
+
+/** The outboxes of all participating databases, and the writes to them from within a local transaction. Thread-safe. */
+public final class OutboxStores {
+
+    private static final Logger LOG = LoggerFactory.getLogger(OutboxStores.class);
+
+    private final Supplier<List<DataSource>> databases;
+    private final String owner;
+    private final boolean create;
+    private final Map<DataSource, OutboxStore> stores = new ConcurrentHashMap<>();
+
+    /**
+     * Creates the stores lazily.
+     *
+     * @param databases returns the current connection pools of phase two
+     * @param create whether a missing table is created
+     */
+    public OutboxStores(Supplier<List<DataSource>> databases, String owner, boolean create) {
+        this.databases = databases;
+        this.owner = owner;
+        this.create = create;
+    }
+
+    /** Returns one store per database. */
+    public List<OutboxStore> all() {
+        List<DataSource> present = databases.get();
+        stores.keySet().retainAll(present);
+        return present.stream()
+                .map(database -> stores.computeIfAbsent(database, key -> new OutboxStore(key, owner, create)))
+                .toList();
+    }
+
+    /**
+     * Finds or creates the tables of the reachable databases, and returns the name under which to write. It is qualified if
+     * all agree on the schema, so that a connection which has switched its schema does not miss the relay's table.
+     *
+     * @throws IllegalStateException if a table is missing
+     */
+    public String locate() {
+        Set<String> names = new HashSet<>();
+        for (OutboxStore store : all()) {
+            try {
+                names.add(store.table().name());
+            } catch (DataAccessResourceFailureException e) {
+                LOG.debug("A database is unreachable, so its outbox is looked up later", e);
+                names.add(OutboxTable.NAME);
+            }
+        }
+        return names.size() == 1 ? names.iterator().next() : OutboxTable.NAME;
+    }
+
+    /** Inserts messages in the connection's transaction; {@code held} names a branch whose commit they must await. */
+    public void insert(Connection connection, List<Message> messages, @Nullable Enlistment held) {
+        OutboxTable.insert(
+                connection,
+                locate(),
+                owner,
+                messages,
+                held == null ? null : held.branch(),
+                held == null ? Duration.ZERO : held.timeLeft());
+    }
+}

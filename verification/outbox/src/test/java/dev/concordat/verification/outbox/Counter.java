@@ -1,0 +1,12 @@
+package dev.concordat.verification.outbox;
+
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+
+@Entity
+class Counter {
+    @Id
+    String name = "";
+
+    int total;
+}

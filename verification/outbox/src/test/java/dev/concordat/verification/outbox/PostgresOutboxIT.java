@@ -1,0 +1,47 @@
+package dev.concordat.verification.outbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+class PostgresOutboxIT extends OutboxCases {
+
+    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+
+    @DynamicPropertySource
+    static void database(DynamicPropertyRegistry registry) {
+        Shop.use(DATABASE, registry);
+    }
+
+    @Test
+    @Tag("long")
+    void publishesInOrderAfterKafkaWasDown() throws Exception {
+        work.both(() -> send("before"));
+        assertThat(delivered()).containsExactly("before");
+        var broker = Objects.requireNonNull(Kafka.BROKER.getCluster())
+                .brokers()
+                .values()
+                .iterator()
+                .next();
+
+        broker.shutdown();
+        broker.awaitShutdown();
+        try {
+            List.of("1", "2", "3").forEach(value -> work.both(() -> send(value)));
+            await().atMost(PATIENCE)
+                    .until(() -> meters.get("concordat.outbox.failing").gauge().value() == 1);
+        } finally {
+            broker.startup();
+        }
+
+        assertThat(delivered().stream().distinct()).containsExactly("before", "1", "2", "3");
+    }
+}
