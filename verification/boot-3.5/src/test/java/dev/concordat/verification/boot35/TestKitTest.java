@@ -24,7 +24,7 @@ import org.springframework.web.bind.annotation.RequestBody;
 import org.springframework.web.bind.annotation.RestController;
 
 /** Runs the test kit on Spring Boot 3.5 and JUnit 5. */
-@SpringBootTest(properties = "spring.cloud.compatibility-verifier.enabled=false")
+@SpringBootTest(properties = {"spring.cloud.compatibility-verifier.enabled=false", "spring.flyway.enabled=false"})
 @ConcordatTest
 @DirtiesContext
 class TestKitTest {

@@ -71,7 +71,7 @@ public final class Outbox {
         }
         ScopeMessages ofScope = scopes.computeIfAbsent(scope, key -> new ScopeMessages());
         String id = scope.transaction() + ":"
-                + scope.book().own().map(BranchId::value).orElse("0") + ":" + ofScope.nextNumber();
+                + scope.branches().own().map(BranchId::value).orElse("0") + ":" + ofScope.nextNumber();
         Message message = encoder.encode(id, traceHeaders());
         if (message.size() > maxBytes) {
             throw refusal("the message to '" + message.destination() + "' has " + message.size()

@@ -26,14 +26,14 @@ final class ScopeMessages {
             begin(message, held);
             return;
         }
-        if (scope.book().isSealed()) {
+        if (scope.branches().isSealed()) {
             throw Outbox.refusal("it has ended, so the message to '" + message.destination() + "' is not sent");
         }
         try {
             store.insertHeld(message, branch, scope.timeLeft());
         } catch (RuntimeException e) {
             // The branch has voted, and the message may or may not be in it.
-            scope.book()
+            scope.branches()
                     .setRollbackOnly(
                             "branch-refused", "a message could not be stored in the outbox: " + Receipts.describe(e));
             throw e;
