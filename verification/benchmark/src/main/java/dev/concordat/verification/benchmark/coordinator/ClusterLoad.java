@@ -27,9 +27,9 @@ final class ClusterLoad {
      *
      * @param micros CPU time of the coordinators per commit
      * @param clientMicros CPU time of this JVM per commit, for the callers and the stub participant
-     * @param busiest the commits of the busiest cluster, relative to an even share
+     * @param commits by cluster
      */
-    record Result(double rate, double micros, double clientMicros, double busiest) {}
+    record Result(double rate, double micros, double clientMicros, List<Long> commits) {}
 
     ClusterLoad(List<SmallNode> nodes, String participant) {
         this.nodes = nodes;
@@ -77,13 +77,13 @@ final class ClusterLoad {
         for (Thread thread : threads) {
             thread.join();
         }
-        var counts = IntStream.range(0, clusters).mapToLong(commits::get).summaryStatistics();
-        double total = (double) counts.getSum();
+        List<Long> counts = IntStream.range(0, clusters).mapToObj(commits::get).toList();
+        double total = counts.stream().mapToDouble(Long::doubleValue).sum();
         return new Result(
                 total * 1_000 / slice.toMillis(),
                 (micros(used) - before) / total,
                 (micros(self) - ownBefore) / total,
-                counts.getMax() / counts.getAverage());
+                counts);
     }
 
     private static long micros(List<ProcessHandle> processes) {

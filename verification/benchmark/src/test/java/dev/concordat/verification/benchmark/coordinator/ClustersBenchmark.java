@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,13 +51,22 @@ class ClustersBenchmark {
         report.add("%nA fifth cluster moves %.1f %% of new transactions.".formatted(100.0 * moved / SAMPLE));
     }
 
+    /** Returns the busiest cluster's commits in all rounds, relative to an even share. */
+    private static double busiest(Variant variant, List<ClusterLoad.Result> rounds) {
+        var totals = IntStream.range(0, variant.clusters())
+                .mapToLong(cluster -> rounds.stream()
+                        .mapToLong(round -> round.commits().get(cluster))
+                        .sum())
+                .summaryStatistics();
+        return totals.getMax() / totals.getAverage();
+    }
+
     private void measure(ClusterLoad load, Report report) throws InterruptedException {
         Map<Variant, List<ClusterLoad.Result>> results = new LinkedHashMap<>();
         Stream.of(
                         new Variant(1, CALLERS, 0),
                         new Variant(2, 2 * CALLERS, 0),
                         new Variant(4, 4 * CALLERS, 0),
-                        new Variant(2, CALLERS, 0),
                         new Variant(4, CALLERS, 0),
                         new Variant(4, CALLERS, 20))
                 .forEach(variant -> results.put(variant, new ArrayList<>()));
@@ -81,7 +91,7 @@ class ClustersBenchmark {
                             median.rate(),
                             median.micros(),
                             median.clientMicros(),
-                            median.busiest()));
+                            busiest(variant, rounds)));
         });
     }
 }
