@@ -33,8 +33,9 @@ class DisabledTest {
                 .withConfiguration(AutoConfigurations.of(ours))
                 .withPropertyValues("concordat.enabled=false")
                 .run(context -> assertThat(Arrays.asList(context.getBeanDefinitionNames()))
-                        // The template can still be injected, and confirm must still follow each try.
-                        .filteredOn(name -> !name.matches(".*(Tcc.*|(Resource|Disabled)AutoConfiguration)"))
+                        // Still needed: the template, the application's fence migration, and confirm after each try.
+                        .filteredOn(name -> !name.matches(
+                                ".*(Tcc.*|FlywayLocation.*|(Resource|Disabled|FenceMigration)AutoConfiguration)"))
                         .noneMatch(name -> name.contains("concordat")));
     }
 

@@ -1,5 +1,6 @@
 package dev.concordat.verification.resources;
 
+import org.junit.jupiter.api.Tag;
 import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.verification.support.JavaProcess;
@@ -22,6 +23,7 @@ import java.net.HttpURLConnection;
 import java.io.FileNotFoundException;
 
 /** Kills a service in the middle of phase two, and recovers it at another instance after the coordinators' retention has passed. */
+@Tag("long")
 class KilledServiceIT {
 
     private static final String RETENTION = "PT8S";

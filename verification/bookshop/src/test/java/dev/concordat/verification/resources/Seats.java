@@ -1,5 +1,9 @@
 package dev.concordat.verification.resources;
 
+import java.util.Objects;
+import java.sql.SQLException;
+import java.sql.PreparedStatement;
+import java.sql.Connection;
 import java.util.concurrent.Semaphore;
 import java.io.IOException;
 import java.time.Instant;
@@ -109,8 +113,24 @@ private final JdbcTemplate jdbc;
         item.run();
     }
 
-    @Transactional
-    public void write(String item) {
+    @TccBranch(name = "second-connection", cancel = "undo")
+public void writeOnAnotherConnection(String item) throws SQLException {
+ try (Connection other = Objects.requireNonNull(jdbc.getDataSource()).getConnection();
+   PreparedStatement insert = other.prepareStatement("insert into effect values (?, 'other')")) {
+  other.setAutoCommit(false);
+  insert.setString(1, item);
+  insert.executeUpdate();
+  other.commit();
+ }
+}
+
+@TccBranch(name = "touch", cancel = "undo")
+public void touch(String item) {
+ jdbc.update("update fault set text = text where text = ?", item);
+}
+
+@Transactional
+public void write(String item) {
         effect(item, "write");
     }
 

@@ -1,5 +1,7 @@
 package dev.concordat.verification.resources;
 
+import org.springframework.transaction.TransactionException;
+import dev.concordat.participant.GlobalTransactionOptions;
 import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -246,6 +248,27 @@ void operatorResolvesARecordWhoseDecisionIsLost() {
  admin.update("update concordat_tcc set resolution = 'confirm' where transaction_id = ?", branch.transaction().value());
 
  awaitEffects("confirm 4", "try 4");
+}
+
+@Test
+void workOnAnotherConnectionOfATryIsAnOrdinaryBranch() {
+ aborting(() -> seats.writeOnAnotherConnection(item));
+
+ awaitEffects("undo");
+}
+
+@Test
+void tryThatWaitsForItsOwnTransactionEndsAtTheDeadline() {
+ admin.update("insert into fault values (?)", item);
+ GlobalTransactionOptions brief = GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofSeconds(1));
+
+ assertThatThrownBy(() -> global.execute(brief, transaction -> service.getBean(TransactionTemplate.class).execute(status -> {
+     service.getBean(JdbcTemplate.class).update("update fault set text = text where text = ?", item);
+     seats.touch(item);
+     return true;
+    })))
+   .isInstanceOfAny(DataAccessException.class, TransactionException.class, BranchRefusedException.class);
+ assertThat(effects()).isEmpty();
 }
 
 private interface Work {

@@ -40,7 +40,7 @@ public final class TccCalls {
         }
     }
 
-    /** Marks the local transaction that {@code begin} starts as a try, which commits instead of preparing. */
+    /** Marks the local transaction that {@code begin} starts, and the connection that it uses, as those of a try. */
     public static <T> T beginTry(Supplier<T> begin) {
         BEGINNING.set(true);
         try {
@@ -50,7 +50,8 @@ public final class TccCalls {
         }
     }
 
-    static boolean isBeginningTry() {
+    /** Whether the thread is inside {@link #beginTry}. */
+    public static boolean isBeginningTry() {
         return BEGINNING.get() != null;
     }
 }

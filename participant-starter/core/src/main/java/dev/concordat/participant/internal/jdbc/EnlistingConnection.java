@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.context.TccCalls;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.lang.reflect.InvocationTargetException;
@@ -37,6 +38,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     private final Optional<LocalTransactions.Begun> acquiredIn = LocalTransactions.innermost();
     private boolean independent;
     private boolean ofIndependentCode;
+    private LocalTransactions.@Nullable Begun ownTry;
     private @Nullable LocalBranch branch;
     private boolean unwrapped;
     private boolean commitFailed;
@@ -288,9 +290,17 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
     private boolean isIndependent() {
         Optional<LocalTransactions.Begun> in =
                 acquiredIn.filter(LocalTransactions.Begun::isActive).or(LocalTransactions::innermost);
-        return in.map(LocalTransactions.Begun::isIndependent).orElse(false)
+        return in.map(this::isIndependentIn).orElse(false)
                 || (ofIndependentCode && enlistment.independentPackages().isCaller())
                 || IsolatedWork.isUnderWay();
+    }
+
+    /** A TCC try commits only the connection that inserted its record. Work on any other one is an ordinary branch. */
+    private boolean isIndependentIn(LocalTransactions.Begun transaction) {
+        if (transaction.isTccTry() && TccCalls.isBeginningTry()) {
+            ownTry = transaction;
+        }
+        return transaction.isTccTry() ? transaction.equals(ownTry) : transaction.isIndependent();
     }
 
     /** Called before a statement is sent; returns the transaction state before that statement. */

@@ -7,6 +7,8 @@ import dev.concordat.protocol.TransactionId;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.dao.DuplicateKeyException;
 
 /**
@@ -14,6 +16,8 @@ import org.springframework.dao.DuplicateKeyException;
  * statement reads, and a prepared branch may hold them.
  */
 final class MySqlTccStore extends TccStore {
+
+    private static final Logger LOG = LoggerFactory.getLogger(MySqlTccStore.class);
 
     MySqlTccStore(DataSource dataSource, Gid.Owner owner, String table, String fence) {
         super(dataSource, owner, table, fence);
@@ -50,6 +54,16 @@ final class MySqlTccStore extends TccStore {
             insertFenceRow(key, end);
         }
         return call;
+    }
+
+    /** Avoids {@code on duplicate key update}, which needs the UPDATE privilege on the fence. */
+    @Override
+    void insertFenceRow(BranchKey key, State end) {
+        try {
+            insertFenceRow(key, end, "");
+        } catch (DuplicateKeyException exists) {
+            LOG.debug("The fence row of a TCC branch exists already, branch={}", key);
+        }
     }
 
     @Override

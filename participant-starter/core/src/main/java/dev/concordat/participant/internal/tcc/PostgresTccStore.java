@@ -56,6 +56,11 @@ final class PostgresTccStore extends TccStore {
     }
 
     @Override
+    void insertFenceRow(BranchKey key, State end) {
+        insertFenceRow(key, end, ifAbsent());
+    }
+
+    @Override
     int purge(TransactionId before, int limit) {
         return jdbc.update(
                 "delete from " + table + " where (transaction_id, branch, participant) in (" + findPurgeable(limit)

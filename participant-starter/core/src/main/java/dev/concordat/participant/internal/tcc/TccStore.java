@@ -105,9 +105,13 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
                 with(key, owner.clusterOf(key)));
     }
 
-    final void insertFenceRow(BranchKey key, State end) {
+    /** Inserts the branch's fence row unless it has one. */
+    abstract void insertFenceRow(BranchKey key, State end);
+
+    /** Inserts a fence row; {@code onConflict} ends the statement. */
+    final void insertFenceRow(BranchKey key, State end, String onConflict) {
         jdbc.update(
-                "insert into " + fence + " " + FENCE_COLUMNS + " values (?, ?, ?, ?, ?) " + ifAbsent(),
+                "insert into " + fence + " " + FENCE_COLUMNS + " values (?, ?, ?, ?, ?) " + onConflict,
                 with(key, owner.clusterOf(key), end.fenceKind()));
     }
 

@@ -71,13 +71,15 @@ final class TccTry {
             if (database.store().state(enlistment.branch(), true).orElse(null) != State.TRYING) {
                 throw refused("it was cancelled before its try began");
             }
+            // Written first, so that its absence afterwards reveals a rollback by the database.
+            database.store().setTried(enlistment.branch(), null);
             return proceed(status);
         });
     }
 
     private void insert(State state, String arguments) {
 
-        if (!database.store().insert(enlistment, method.name(), state, arguments)) {
+        if (!TccCalls.beginTry(() -> database.store().insert(enlistment, method.name(), state, arguments))) {
             throw refused("it has already been cancelled or tried; this call is late or a duplicate");
         }
     }
@@ -88,8 +90,8 @@ final class TccTry {
             // JPA may assign ids and versions only at the flush.
             status.flush();
         }
-        database.store().requireState(enlistment.branch(), method.external() ? State.TRYING : State.TRIED);
-        if (method.storesResult() || method.external()) {
+        database.store().requireState(enlistment.branch(), State.TRIED);
+        if (method.storesResult()) {
             database.store().setTried(enlistment.branch(), values.writeResult(method, result));
         }
         resource.scan().deferCallbacks(enlistment.branch());
@@ -100,6 +102,12 @@ final class TccTry {
         DefaultTransactionDefinition definition = new DefaultTransactionDefinition(method.attribute());
         definition.setPropagationBehavior(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
         definition.setReadOnly(false);
+        if (!method.external() && definition.getTimeout() == TransactionDefinition.TIMEOUT_DEFAULT) {
+            // The lock timeout of prepared branches does not apply, and the try may be waiting for its own global
+            // transaction.
+            definition.setTimeout(
+                    (int) Math.min(Integer.MAX_VALUE, enlistment.timeLeft().toSeconds() + 1));
+        }
         definition.setName(method.type().getName() + "." + method.method().getName());
         return definition;
     }
