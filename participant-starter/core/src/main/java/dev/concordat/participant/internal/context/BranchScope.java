@@ -206,10 +206,6 @@ public final class BranchScope {
         return registry;
     }
 
-    BranchRegistry book() {
-        return registry;
-    }
-
     /** Returns the time until the deadline, never negative. */
     public Duration timeLeft() {
         return Duration.ofNanos(Math.max(0, deadline - nanos.getAsLong()));

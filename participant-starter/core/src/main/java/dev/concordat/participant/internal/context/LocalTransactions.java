@@ -71,7 +71,7 @@ public final class LocalTransactions implements TransactionExecutionListener {
                     || stack().stream().anyMatch(this::isSuspended)
                     || (RequiresNew.isAskedIn(scope) && !isPartOfWhatIsThere())
                     || (scope != null && manager.independentPackages.begins(execution.getTransactionName()));
-            this.standingBefore = scope == null ? 0 : scope.book().standing();
+            this.standingBefore = scope == null ? 0 : scope.branches().standing();
         }
 
         /**
@@ -135,8 +135,8 @@ public final class LocalTransactions implements TransactionExecutionListener {
 
         private void hasCommitted() {
             lastWrites.forEach(write -> write.completed(true));
-            if (scope != null && !independent && scope.book().misses()) {
-                scope.book().succeeded(LocalWorks.current());
+            if (scope != null && !independent && scope.branches().misses()) {
+                scope.branches().succeeded(LocalWorks.current());
             }
         }
 
@@ -149,9 +149,9 @@ public final class LocalTransactions implements TransactionExecutionListener {
             lastWrites.forEach(write -> write.completed(false));
             if (scope != null
                     && !independent
-                    && (manager.queues || scope.book().standing() > standingBefore)
+                    && (manager.queues || scope.branches().standing() > standingBefore)
                     && manager.takesPart.getAsBoolean()) {
-                scope.book().rolledBack(LocalWorks.current());
+                scope.branches().rolledBack(LocalWorks.current());
             }
         }
     }
