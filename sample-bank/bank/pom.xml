@@ -9,7 +9,7 @@
   </parent>
   <artifactId>concordat-sample-bank-app</artifactId>
   <name>Concordat :: sample-bank :: bank</name>
-  <description>A bank: accounts in its own PostgreSQL, run twice as bank-a and bank-b</description>
+  <description>A bank: accounts in its own database, run twice as bank-a and bank-b</description>
   <dependencies>
     <dependency>
       <groupId>dev.concordat</groupId>
@@ -50,6 +50,14 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-mysql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.mariadb.jdbc</groupId>
+      <artifactId>mariadb-java-client</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>

@@ -50,3 +50,23 @@ server:
 concordat:
   participant:
     name: bank-b
+---
+spring:
+  config:
+    activate:
+      on-profile: mariadb
+  datasource:
+    url: jdbc:mariadb://127.0.0.1:3306/bank_a
+    hikari:
+      connection-init-sql: set innodb_lock_wait_timeout = 2
+      # As on PostgreSQL. The default level also locks the gaps between rows.
+      transaction-isolation: TRANSACTION_READ_COMMITTED
+  flyway:
+    locations: classpath:db/mariadb/bank
+---
+spring:
+  config:
+    activate:
+      on-profile: mariadb & bank-b
+  datasource:
+    url: jdbc:mariadb://127.0.0.1:3306/bank_b

@@ -49,3 +49,16 @@ transfer:
   banks:
     bank-a: http://127.0.0.1:8711
     bank-b: http://127.0.0.1:8712
+---
+spring:
+  config:
+    activate:
+      on-profile: mariadb
+  datasource:
+    url: jdbc:mariadb://127.0.0.1:3306/transfer
+    hikari:
+      connection-init-sql: set innodb_lock_wait_timeout = 1
+      # As on PostgreSQL. The default level also locks the gaps between rows.
+      transaction-isolation: TRANSACTION_READ_COMMITTED
+  flyway:
+    locations: classpath:db/mariadb/transfer

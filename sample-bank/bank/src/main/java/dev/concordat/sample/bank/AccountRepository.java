@@ -1,8 +1,11 @@
 package dev.concordat.sample.bank;
 
+import java.util.List;
 import java.util.Optional;
 import org.springframework.data.jdbc.repository.query.Modifying;
 import org.springframework.data.jdbc.repository.query.Query;
+import org.springframework.data.relational.core.sql.LockMode;
+import org.springframework.data.relational.repository.Lock;
 import org.springframework.data.repository.ListCrudRepository;
 
 /** Repository of this bank's accounts. */
@@ -21,31 +24,13 @@ interface AccountRepository extends ListCrudRepository<Account, Integer> {
             """)
     boolean add(int id, long cents);
 
-    /** Returns the account after waiting, up to {@code lock_timeout}, for the outcome of any prepared change to it. */
-    @Query("select * from account where id = :id for share")
-    Optional<Account> findSettled(int id);
+    /** Returns the account after waiting, up to the lock timeout, for the outcome of any prepared change to it. */
+    @Lock(LockMode.PESSIMISTIC_READ)
+    Optional<Account> findSettledById(int id);
 
     /**
-     * Sums the current and opening balances under share locks. The locks wait for prepared changes and are held until
-     * the transaction's outcome, which makes a sum over several banks consistent.
+     * Locks all accounts. The locks wait for prepared changes and are held until the transaction's outcome, which makes a sum over several banks consistent. They are exclusive, because MariaDB releases share locks when a branch is prepared.
      */
-    @Query("""
-            select coalesce(sum(balance_cents), 0) as balance_cents, coalesce(sum(initial_cents), 0) as initial_cents
-            from (select balance_cents, initial_cents from account order by id for share) as locked
-            """)
-    Totals lockedTotals();
-
-    /** Sums the balances without waiting for locks, so a sum over several banks may be inconsistent. */
-    @Query("""
-            select coalesce(sum(balance_cents), 0) as balance_cents, coalesce(sum(initial_cents), 0) as initial_cents
-            from account
-            """)
-    Totals totals();
-
-    /** Counts the prepared transactions in this database, except those of the given global transaction. */
-    @Query("""
-            select count(*) from pg_prepared_xacts
-            where database = current_database() and gid not like '%' || :except || '%'
-            """)
-    long countPrepared(String except);
+    @Query("select * from account order by id for update")
+    List<Account> lockAll();
 }

@@ -44,11 +44,11 @@ class Accounts {
      * client is decided but may not have been delivered here yet.
      *
      * @throws ProblemException if the account does not exist
-     * @throws PessimisticLockingFailureException if a change is in doubt for longer than {@code lock_timeout}
+     * @throws PessimisticLockingFailureException if a change is in doubt for longer than the lock timeout
      */
     @Transactional
     Money settledBalance(int id) {
-        return balance(id, accounts.findSettled(id));
+        return balance(id, accounts.findSettledById(id));
     }
 
     /** Returns the account's committed balance without waiting for prepared changes. */
@@ -64,18 +64,13 @@ class Accounts {
     /** Returns totals that are consistent across all banks that participate in the current global transaction. */
     @Transactional
     Totals lockedTotals() {
-        return accounts.lockedTotals();
+        return Totals.of(accounts.lockAll());
     }
 
     /** Returns this bank's current totals without locking. */
     @Transactional(readOnly = true)
     Totals totals() {
-        return accounts.totals();
-    }
-
-    /** Counts this bank's prepared transactions, except those of the given global transaction. */
-    long countPrepared(String except) {
-        return accounts.countPrepared(except);
+        return Totals.of(accounts.findAll());
     }
 
     static Problem unknown(String id) {

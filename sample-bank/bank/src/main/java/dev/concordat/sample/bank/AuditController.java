@@ -1,6 +1,8 @@
 package dev.concordat.sample.bank;
 
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.sample.Money;
+import dev.concordat.sample.PreparedBranches;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RequestParam;
 import org.springframework.web.bind.annotation.RestController;
@@ -10,9 +12,11 @@ import org.springframework.web.bind.annotation.RestController;
 class AuditController {
 
     private final Accounts accounts;
+    private final PreparedBranches branches;
 
-    AuditController(Accounts accounts) {
+    AuditController(Accounts accounts, PreparedBranches branches) {
         this.accounts = accounts;
+        this.branches = branches;
     }
 
     /**
@@ -21,8 +25,11 @@ class AuditController {
      */
     @GetMapping("/audit")
     BankAudit audit(
-            @RequestParam(defaultValue = "false") boolean locked, @RequestParam(defaultValue = "none") String except) {
-        long prepared = accounts.countPrepared(except);
+            @RequestParam(defaultValue = "false") boolean locked, @RequestParam(defaultValue = "none") String except)
+            throws Exception {
+        // XA RECOVER is not work of the global transaction.
+        long prepared = GlobalTransactionContext.outside(() -> branches.countExcept(except))
+                .call();
         Totals totals = locked ? accounts.lockedTotals() : accounts.totals();
         return new BankAudit(new Money(totals.balanceCents()), new Money(totals.initialCents()), prepared);
     }

@@ -11,7 +11,7 @@ import org.springframework.web.bind.annotation.ExceptionHandler;
 import org.springframework.web.bind.annotation.RestControllerAdvice;
 
 /**
- * Returns 503 when another transfer locks an account for longer than {@code lock_timeout}. Nothing was changed, so the
+ * Returns 503 when another transfer locks an account for longer than the lock timeout. Nothing was changed, so the
  * client can retry.
  */
 @RestControllerAdvice

@@ -69,11 +69,14 @@ final class Demo {
         if (TrainingRun.hold(settings.repository(), said -> terminal.line(terminal.quiet(said)))) {
             started("AOT cache", "created", watch);
         }
-        terminal.line(terminal.quiet("Starting PostgreSQL, the coordinators and the services"));
-        Stack stack = Stack.prepare(plan);
+        terminal.line(terminal.quiet("Starting the databases, the coordinators and the services"));
+        Stack stack = Stack.prepare(plan, settings.onMariaDb());
         Runtime.getRuntime().addShutdownHook(new Thread(stack::close, "end of the demo"));
         var ports = settings.ports();
         started("PostgreSQL, durable", "127.0.0.1:" + ports.postgres(), watch);
+        if (!settings.onMariaDb().isEmpty()) {
+            started("MariaDB, durable", "for " + String.join(", ", settings.onMariaDb()), watch);
+        }
         stack.startCoordinators();
         started("3 coordinators", "http://127.0.0.1:" + spell(ports.coordinators()), watch);
         stack.startServices();

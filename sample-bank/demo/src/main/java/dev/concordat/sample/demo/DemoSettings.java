@@ -7,6 +7,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The demo's settings, read from the system properties {@code -Ddemo.…}.
@@ -16,9 +20,11 @@ import java.util.Map;
  * @param ports the ports of all processes
  * @param transfers number of transfers
  * @param clients number of concurrent clients
+ * @param onMariaDb the services whose database is on MariaDB
  * @param exit whether to exit after the audit
  */
-record DemoSettings(Path repository, Path logs, StackPorts ports, int transfers, int clients, boolean exit) {
+record DemoSettings(
+        Path repository, Path logs, StackPorts ports, int transfers, int clients, Set<String> onMariaDb, boolean exit) {
 
     static DemoSettings fromSystemProperties() {
         int coordinator = number("coordinator-port", 8700);
@@ -37,6 +43,7 @@ record DemoSettings(Path repository, Path logs, StackPorts ports, int transfers,
                 ports,
                 number("transfers", 1000),
                 number("clients", 16),
+                servicesOnMariaDb(),
                 !System.getProperty("demo.exit", "false").equals("false"));
     }
 
@@ -57,6 +64,17 @@ record DemoSettings(Path repository, Path logs, StackPorts ports, int transfers,
             }
         });
         return taken;
+    }
+
+    private static Set<String> servicesOnMariaDb() {
+        Set<String> services = Stream.of(System.getProperty("demo.mariadb", "").split(","))
+                .filter(name -> !name.isBlank())
+                .collect(Collectors.toCollection(TreeSet::new));
+        if (!Set.of("bank-a", "bank-b", "transfer").containsAll(services)) {
+            throw new IllegalStateException(
+                    "-Ddemo.mariadb is " + services + ", but may list only bank-a, bank-b and transfer");
+        }
+        return services;
     }
 
     private static int number(String name, int standard) {

@@ -4,6 +4,7 @@ import dev.concordat.participant.GlobalTransactionException;
 import dev.concordat.participant.GlobalTransactionOptions;
 import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.sample.Money;
+import dev.concordat.sample.PreparedBranches;
 import dev.concordat.sample.Problem;
 import dev.concordat.sample.ProblemException;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.springframework.web.client.RestClientException;
 
 /**
  * Sums the balances of all banks. A plain read can see one half of a transfer before the other, so the sums are read
- * under share locks in their own global transaction. If an account stays locked by a transfer in doubt, they are read
+ * under locks in their own global transaction. If an account stays locked by a transfer in doubt, they are read
  * without locks.
  */
 @Service
@@ -27,16 +28,19 @@ class Auditor {
     private final GlobalTransactionOptions options;
     private final Banks banks;
     private final TransferRepository transfers;
+    private final PreparedBranches branches;
 
     Auditor(
             GlobalTransactionTemplate globally,
             TransferProperties properties,
             Banks banks,
-            TransferRepository transfers) {
+            TransferRepository transfers,
+            PreparedBranches branches) {
         this.globally = globally;
         this.options = GlobalTransactionOptions.DEFAULTS.withName("audit").withTimeout(properties.timeout());
         this.banks = banks;
         this.transfers = transfers;
+        this.branches = branches;
     }
 
     /**
@@ -66,7 +70,7 @@ class Auditor {
 
     /** Counts prepared transactions, except the audit's own branches, which may still be completing. */
     private long prepared(String own) {
-        return transfers.countPrepared()
+        return branches.countExcept(own)
                 + unlocked(own).stream()
                         .mapToLong(BankClient.BankAudit::prepared)
                         .sum();

@@ -1,14 +1,16 @@
 package dev.concordat.sample.transfer;
 
+import org.springframework.context.annotation.Profile;
 import org.springframework.data.jdbc.repository.query.Modifying;
 import org.springframework.data.jdbc.repository.query.Query;
 import org.springframework.data.repository.Repository;
 
 /** Repository of idempotency keys. Leases use the database's clock, so that all instances of this service agree. */
+@Profile("!mariadb")
 interface IdempotencyKeyRepository extends Repository<IdempotencyKey, String> {
 
     /**
-     * Returns the key's current state. Waits up to {@code lock_timeout} for a response that is prepared, because a
+     * Returns the key's current state. Waits up to the lock timeout for a response that is prepared, because a
      * client that has received a response must receive the same one again.
      */
     @Query("select * from idempotency_key where key = :key for share")

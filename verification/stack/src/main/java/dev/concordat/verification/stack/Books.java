@@ -47,7 +47,17 @@ public final class Books {
         List<String> found = new ArrayList<>();
         for (Database database :
                 Stream.concat(banks.stream(), Stream.of(transfer)).toList()) {
-            query(database, PREPARED, row -> found.add(row.getString(1)));
+            if (Commands.isMariaDb(database)) {
+                // The list covers the whole server. An XID ends with its participant's name.
+                String participant = ":" + database.name().replace('_', '-');
+                query(database, "xa recover", row -> {
+                    if (row.getString("data").endsWith(participant)) {
+                        found.add(database.name() + ": " + row.getString("data"));
+                    }
+                });
+            } else {
+                query(database, PREPARED, row -> found.add(row.getString(1)));
+            }
         }
         return found;
     }

@@ -102,8 +102,15 @@ public final class Commands {
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password()));
+        if (isMariaDb(database)) {
+            arguments.add("--spring.profiles.include=mariadb");
+        }
         arguments.addAll(furtherArguments);
         return command(name, jar, port, arguments);
+    }
+
+    static boolean isMariaDb(Database database) {
+        return database.url().startsWith("jdbc:mariadb:");
     }
 
     private static Path built(Path repository, String jar) {

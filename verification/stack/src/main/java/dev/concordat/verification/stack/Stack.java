@@ -2,6 +2,7 @@ package dev.concordat.verification.stack;
 
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
 import dev.concordat.verification.support.PostgresSite;
 import dev.concordat.verification.support.ProcessLeash;
@@ -11,11 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The sample deployment: PostgreSQL, coordinators, two banks and the transfer service, as processes on the loopback
+ * The sample deployment: database servers, coordinators, two banks and the transfer service, as processes on the loopback
  * address. When this JVM exits, for any reason, they are killed and their data is deleted. Their logs are kept.
  */
 public final class Stack implements AutoCloseable {
@@ -23,17 +27,23 @@ public final class Stack implements AutoCloseable {
     private final ProcessLeash leash;
     private final StackPlan plan;
     private final LocalPostgres postgres;
+    private final @Nullable LocalMySql mariaDb;
     private final List<JavaProcess> coordinators;
     private final List<JavaProcess> services;
     private final List<Database> bankDatabases;
     private final Database transferDatabase;
 
-    private Stack(StackPlan plan, Path data, LocalPostgres postgres) {
+    private Stack(StackPlan plan, Path data, LocalPostgres postgres, Set<String> onMariaDb) {
         this.plan = plan;
         this.leash = ProcessLeash.around(data);
         this.postgres = postgres;
-        this.bankDatabases = List.of(postgres.createDatabase("bank_a"), postgres.createDatabase("bank_b"));
-        this.transferDatabase = postgres.createDatabase("transfer");
+        LocalMySql other = onMariaDb.isEmpty() ? null : LocalMySql.start();
+        this.mariaDb = other;
+        Function<String, Database> database = service -> other != null && onMariaDb.contains(service)
+                ? other.createDatabase(service.replace('-', '_'))
+                : postgres.createDatabase(service.replace('-', '_'));
+        this.bankDatabases = List.of(database.apply("bank-a"), database.apply("bank-b"));
+        this.transferDatabase = database.apply("transfer");
         Commands commands = new Commands(plan, data);
         this.coordinators = IntStream.range(0, plan.ports().coordinators().size())
                 .mapToObj(index -> process(commands.coordinator(index)))
@@ -51,8 +61,18 @@ public final class Stack implements AutoCloseable {
 
     /** Creates the stack and starts only PostgreSQL, at the given site. */
     public static Stack prepare(StackPlan plan, PostgresSite postgres) {
+        return prepare(plan, postgres, Set.of());
+    }
+
+    /** Creates the stack and starts only the database servers. The named services get their database on MariaDB. */
+    public static Stack prepare(StackPlan plan, Set<String> onMariaDb) {
+        return prepare(plan, PostgresSite.local(plan.ports().postgres()), onMariaDb);
+    }
+
+    private static Stack prepare(StackPlan plan, PostgresSite postgres, Set<String> onMariaDb) {
         try {
-            return new Stack(plan, Files.createTempDirectory("concordat-stack-"), LocalPostgres.start(postgres));
+            return new Stack(
+                    plan, Files.createTempDirectory("concordat-stack-"), LocalPostgres.start(postgres), onMariaDb);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -123,6 +143,9 @@ public final class Stack implements AutoCloseable {
         ended.removeIf(process -> !process.isAlive());
         ended.forEach(JavaProcess::stop);
         postgres.close();
+        if (mariaDb != null) {
+            mariaDb.close();
+        }
         leash.close();
     }
 

@@ -1,0 +1,114 @@
+package dev.concordat.verification.e2e;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.verification.stack.Load;
+import dev.concordat.verification.stack.Stack;
+import dev.concordat.verification.stack.StackPlan;
+import dev.concordat.verification.stack.StackPorts;
+import dev.concordat.verification.support.JavaProcess;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import tools.jackson.databind.JsonNode;
+
+/** Runs the sample with bank-a on PostgreSQL, and bank-b and the transfer service on MariaDB. */
+@Tag("long")
+@EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "the bundled MariaDB runs only there")
+class MixedDatabasesIT {
+
+    private static final int TRANSFERS = 120;
+
+    private static Stack stack;
+
+    private final Http http = new Http();
+
+    @BeforeAll
+    static void start() {
+        Path repository = Path.of(System.getProperty("concordat.repository", "../.."));
+        StackPlan plan = new StackPlan(
+                repository,
+                Path.of("target/mixed-logs"),
+                StackPorts.free(1),
+                Map.of("transfer", List.of("--transfer.timeout=5s", "--transfer.lease=6s")));
+        stack = Stack.prepare(plan, Set.of("bank-b", "transfer"));
+        stack.startCoordinators();
+        stack.startServices();
+    }
+
+    @AfterAll
+    static void stop() {
+        stack.close();
+    }
+
+    @Test
+    void idempotencyKeysAreComparedExactly() {
+        Http.Answer first = transfer("key", "0.01");
+
+        assertThat(first.status()).as(first.text()).isEqualTo(201);
+        assertThat(transfer("key", "0.01").text()).isEqualTo(first.text());
+        assertThat(transfer("key", "0.02").slug()).isEqualTo("idempotency-key-reused");
+        assertThat(transfer("KEY", "0.02").status()).isEqualTo(201);
+        assertThat(http.get(stack.bankB().url().resolve("/accounts/1"))
+                        .json()
+                        .path("balance")
+                        .asString())
+                .isEqualTo("%d.%02d"
+                        .formatted(
+                                stack.books().balance(1, 1) / 100, stack.books().balance(1, 1) % 100));
+    }
+
+    @Test
+    void transfersStayAtomicWhenServicesAreKilled() {
+        Set<String> before = stack.books().recorded();
+        Load load = new Load(stack.transfer().url(), 1);
+        CompletableFuture<Void> clients = CompletableFuture.runAsync(
+                () -> load.run(TRANSFERS, 8), task -> Thread.ofPlatform().start(task));
+
+        await().atMost(Sample.LIMIT)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> load.tally().settled() >= TRANSFERS / 3);
+        assertThat(audit().path("conserved").asBoolean())
+                .as("an audit under load")
+                .isTrue();
+        List<JavaProcess> victims = List.of(stack.bankB(), stack.transfer());
+        victims.forEach(JavaProcess::kill);
+        victims.forEach(JavaProcess::start);
+        victims.forEach(JavaProcess::awaitReady);
+        clients.join();
+
+        await().atMost(Sample.LIMIT)
+                .untilAsserted(
+                        () -> assertThat(stack.books().audit().complaints()).isEmpty());
+        assertThat(load.tally().unsettled()).isEmpty();
+        assertThat(load.tally().refused()).isPositive();
+        Set<String> recorded = stack.books().recorded();
+        assertThat(recorded.stream().filter(id -> !before.contains(id)))
+                .containsExactlyInAnyOrderElementsOf(load.tally().acknowledged());
+        await().atMost(Sample.LIMIT).untilAsserted(() -> {
+            JsonNode audit = audit();
+            assertThat(audit.path("conserved").asBoolean()).isTrue();
+            assertThat(audit.path("prepared").asInt()).isZero();
+            assertThat(audit.path("transfers").asInt()).isEqualTo(recorded.size());
+        });
+    }
+
+    private JsonNode audit() {
+        return http.get(stack.transfer().url().resolve("/audit")).json();
+    }
+
+    private Http.Answer transfer(String key, String amount) {
+        String body = "{\"from\":\"bank-a/1\",\"to\":\"bank-b/1\",\"amount\":\"%s\"}".formatted(amount);
+        return http.post(stack.transfer().url().resolve("/transfers"), body, Map.of("Idempotency-Key", key));
+    }
+}
