@@ -1,6 +1,6 @@
 /**
  * JMH microbenchmarks for single steps of a commit: the headers between services, a log entry and a state machine
- * command. None of them blocks. {@link dev.concordat.verification.benchmark.Cost} measures whole transactions.
+ * command. None of them blocks.
  */
 @NullMarked
 package dev.concordat.verification.benchmark.step;
