@@ -44,6 +44,11 @@ class AccountController {
         }
     }
 
+    @GetMapping("/accounts/{id}/debits")
+    Debits debits(@PathVariable String id) {
+        return new Debits(accounts.debitedToday(number(id)));
+    }
+
     @PostMapping("/accounts/{id}/entries")
     @ResponseStatus(HttpStatus.NO_CONTENT)
     void book(
@@ -87,6 +92,13 @@ class AccountController {
      * @param balance the current balance
      */
     record AccountView(String account, Money balance) {}
+
+    /**
+     * The response body for an account's debits.
+     *
+     * @param today the sum since midnight
+     */
+    record Debits(Money today) {}
 
     /**
      * The request body for a balance change.

@@ -33,4 +33,11 @@ interface AccountRepository extends ListCrudRepository<Account, Integer> {
      */
     @Query("select * from account order by id for update")
     List<Account> lockAll();
+
+    /** Sums the committed debits of the account since midnight in the database's time zone. */
+    @Query("""
+            select coalesce(-sum(amount_cents), 0) from ledger_entry
+            where account_id = :id and amount_cents < 0 and booked_at >= current_date
+            """)
+    long debitedToday(int id);
 }

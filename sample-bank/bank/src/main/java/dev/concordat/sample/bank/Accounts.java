@@ -57,6 +57,12 @@ class Accounts {
         return balance(id, accounts.findById(id));
     }
 
+    /** Returns the sum of today's committed debits, which is zero for an unknown account. */
+    @Transactional(readOnly = true)
+    Money debitedToday(int id) {
+        return new Money(accounts.debitedToday(id));
+    }
+
     private static Money balance(int id, Optional<Account> account) {
         return account.map(Account::balance).orElseThrow(() -> new ProblemException(unknown(Integer.toString(id))));
     }

@@ -14,6 +14,10 @@ interface BankClient {
     @PostExchange("/accounts/{number}/entries")
     void book(@PathVariable int number, @RequestBody Entry entry);
 
+    /** Returns the committed debits of an account. */
+    @GetExchange("/accounts/{number}/debits")
+    Debits debits(@PathVariable int number);
+
     /**
      * Returns the totals of all accounts. If {@code locked} and within a global transaction, they are consistent across
      * all banks. The transaction {@code except} is not counted as prepared.
@@ -27,6 +31,13 @@ interface BankClient {
      * @param amount the amount to add
      */
     record Entry(Money amount) {}
+
+    /**
+     * The debits of an account.
+     *
+     * @param today the sum since midnight, as text
+     */
+    record Debits(String today) {}
 
     /**
      * The totals of one bank, with amounts as text.

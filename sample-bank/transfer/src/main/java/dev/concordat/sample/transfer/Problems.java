@@ -1,5 +1,6 @@
 package dev.concordat.sample.transfer;
 
+import dev.concordat.sample.Money;
 import dev.concordat.sample.Problem;
 import org.springframework.http.HttpStatus;
 
@@ -34,6 +35,15 @@ final class Problems {
                 "insufficient-funds",
                 "Insufficient funds",
                 "%s has insufficient funds; nothing was moved. Send a smaller amount.".formatted(account));
+    }
+
+    static Problem dailyLimitExceeded(int customer, Money limit) {
+        return new Problem(
+                HttpStatus.CONFLICT,
+                "daily-limit-exceeded",
+                "Daily limit exceeded",
+                "Customer %d may send %s a day from all banks together; nothing was moved. Send less, or wait a day."
+                        .formatted(customer, limit));
     }
 
     static Problem aborted(String reason) {

@@ -4,6 +4,7 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.LocalMySql;
 import dev.concordat.verification.support.LocalPostgres;
+import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.PostgresSite;
 import dev.concordat.verification.support.ProcessLeash;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -26,6 +28,7 @@ public final class Stack implements AutoCloseable {
 
     private final ProcessLeash leash;
     private final StackPlan plan;
+    private final Path data;
     private final LocalPostgres postgres;
     private final @Nullable LocalMySql mariaDb;
     private final List<JavaProcess> coordinators;
@@ -35,6 +38,7 @@ public final class Stack implements AutoCloseable {
 
     private Stack(StackPlan plan, Path data, LocalPostgres postgres, Set<String> onMariaDb) {
         this.plan = plan;
+        this.data = data;
         this.leash = ProcessLeash.around(data);
         this.postgres = postgres;
         LocalMySql other = onMariaDb.isEmpty() ? null : LocalMySql.start();
@@ -112,6 +116,20 @@ public final class Stack implements AutoCloseable {
     /** Returns the database of bank-a (0) or bank-b (1). */
     public Database bankDatabase(int bank) {
         return bankDatabases.get(bank);
+    }
+
+    /** Starts another instance of the transfer service, with further arguments, and waits until it is ready. The caller stops it. */
+    public JavaProcess startTransferInstance(List<String> arguments) {
+        StackPorts usual = plan.ports();
+        StackPorts ports = new StackPorts(
+                usual.coordinators(), usual.raft(), Ports.free(), usual.bankA(), usual.bankB(), usual.postgres());
+        StackPlan other = new StackPlan(plan.repository(), plan.logs(), ports, Map.of("transfer", arguments));
+        JavaProcess instance = new JavaProcess(
+                new Commands(other, data).transfer(transferDatabase),
+                plan.logs().resolve("transfer-" + ports.transfer() + ".log"),
+                leash);
+        startAll(List.of(instance));
+        return instance;
     }
 
     /** Returns the root of the built source tree. */
