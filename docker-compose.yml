@@ -138,6 +138,8 @@ services:
       SPRING_DATASOURCE_URL: jdbc:postgresql://postgres:5432/transfer
       CONCORDAT_PARTICIPANT_NAME: transfer
       CONCORDAT_PROPAGATION_HOSTS: bank-a,bank-b
+      SPRING_PROFILES_ACTIVE: fees,events
+    volumes: ["transfer:/opt/transfer/transfer-data"]
     # Passed as flags, because a variable name cannot contain the dash in a bank's name.
     command: ["--transfer.banks.bank-a=http://bank-a:8711", "--transfer.banks.bank-b=http://bank-b:8712"]
     ports: ["127.0.0.1:8710:8710"]
@@ -164,3 +166,4 @@ volumes:
   n3:
   postgres:
   history:
+  transfer:

@@ -1,6 +1,6 @@
 # Build the jar first: mvn -Dmaven.test.skip package
 FROM eclipse-temurin:25-jre
-RUN useradd --system --uid 10001 --create-home concordat && mkdir /opt/transfer && chown concordat /opt/transfer
+RUN useradd --system --uid 10001 --create-home concordat && mkdir -p /opt/transfer/transfer-data && chown -R concordat /opt/transfer
 USER concordat
 WORKDIR /opt/transfer
 # A training run during the image build, without a database, creates an AOT cache that halves the startup time.

@@ -8,6 +8,8 @@ server:
 spring:
   application:
     name: ${concordat.participant.name}
+  autoconfigure:
+    exclude: org.springframework.boot.artemis.autoconfigure.ArtemisAutoConfiguration
   threads:
     virtual:
       enabled: true
@@ -46,6 +48,9 @@ concordat:
   participant:
     name: transfer
 transfer:
+  # The profiles fees and events keep the payments and the embedded broker's messages here.
+  data-dir: transfer-data
+  fee: "0.10"
   banks:
     bank-a: http://127.0.0.1:8711
     bank-b: http://127.0.0.1:8712
@@ -62,3 +67,17 @@ spring:
       transaction-isolation: TRANSACTION_READ_COMMITTED
   flyway:
     locations: classpath:db/mariadb/transfer
+---
+# The broker is embedded, so that the sample needs no setup. Set spring.artemis.mode=native to use another.
+spring:
+  config:
+    activate:
+      on-profile: events
+  autoconfigure:
+    exclude: ""
+  artemis:
+    mode: embedded
+    embedded:
+      persistent: true
+      data-directory: ${transfer.data-dir}/broker
+      queues: transferred

@@ -4,6 +4,8 @@ create table transfer (
     debited        text        not null,
     credited       text        not null,
     amount_cents   bigint      not null check (amount_cents > 0),
+    fee_cents      bigint      not null default 0,
+    announced      boolean     not null default false,
     recorded_at    datetime(6) not null default current_timestamp(6)
 ) engine = InnoDB collate = ascii_bin;
 
@@ -17,3 +19,7 @@ create table idempotency_key (
     body         longtext,
     check ((status is null) = (body is null))
 ) engine = InnoDB collate = utf8mb4_nopad_bin;
+
+create table notification (
+    transaction_id char(26) primary key
+) engine = InnoDB collate = ascii_bin;

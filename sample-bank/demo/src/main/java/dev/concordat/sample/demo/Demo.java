@@ -1,5 +1,6 @@
 package dev.concordat.sample.demo;
 
+import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.TrainingRun;
@@ -64,7 +65,7 @@ final class Demo {
     }
 
     private Stack start() {
-        StackPlan plan = new StackPlan(settings.repository(), settings.logs(), settings.ports());
+        StackPlan plan = new StackPlan(settings.repository(), settings.logs(), settings.ports(), EffectAudit.ENABLED);
         Stopwatch watch = new Stopwatch();
         if (TrainingRun.hold(settings.repository(), said -> terminal.line(terminal.quiet(said)))) {
             started("AOT cache", "created", watch);

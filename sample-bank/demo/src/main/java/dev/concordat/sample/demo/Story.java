@@ -1,6 +1,7 @@
 package dev.concordat.sample.demo;
 
 import dev.concordat.verification.stack.Cluster;
+import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Findings;
 import dev.concordat.verification.stack.Load;
 import dev.concordat.verification.stack.ReplyCount;
@@ -119,7 +120,20 @@ final class Story {
         List<String> complaints = new ArrayList<>(found.complaints());
         complaints.addAll(tally.unsettled());
         complaints.forEach(complaint -> terminal.line(terminal.bad(complaint)));
-        return drained && complaints.isEmpty() && lost.isEmpty() && unasked.isEmpty();
+        boolean effectsMatch = auditEffects(found.recorded().size());
+        return drained && complaints.isEmpty() && lost.isEmpty() && unasked.isEmpty() && effectsMatch;
+    }
+
+    private boolean auditEffects(int transfers) {
+        terminal.heading("Effects outside the databases: a fee (TCC) and an event (outbox) per transfer");
+        boolean settled =
+                waitFor(DRAIN_SECONDS, () -> EffectAudit.of(stack).equals(EffectAudit.expectedAfter(transfers)));
+        EffectAudit found = EffectAudit.of(stack);
+        check("fees captured", "%,d".formatted(found.fees()), found.fees() == transfers);
+        check("fees reserved, missing or surplus", "" + found.wrongFees(), found.wrongFees() == 0);
+        check("events received", "%,d".formatted(found.events()), found.events() == transfers);
+        check("events missing or surplus", "" + found.wrongEvents(), found.wrongEvents() == 0);
+        return settled;
     }
 
     private void check(String what, String value, boolean fine) {

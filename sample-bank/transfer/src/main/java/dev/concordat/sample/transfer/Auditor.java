@@ -29,18 +29,21 @@ class Auditor {
     private final Banks banks;
     private final TransferRepository transfers;
     private final PreparedBranches branches;
+    private final EffectAuditor effects;
 
     Auditor(
             GlobalTransactionTemplate globally,
             TransferProperties properties,
             Banks banks,
             TransferRepository transfers,
-            PreparedBranches branches) {
+            PreparedBranches branches,
+            EffectAuditor effects) {
         this.globally = globally;
         this.options = GlobalTransactionOptions.DEFAULTS.withName("audit").withTimeout(properties.timeout());
         this.banks = banks;
         this.transfers = transfers;
         this.branches = branches;
+        this.effects = effects;
     }
 
     /**
@@ -54,7 +57,14 @@ class Auditor {
         Money total = sum(sums.stream().map(BankClient.BankAudit::total).toList());
         Money initial =
                 sum(sums.stream().map(BankClient.BankAudit::initialTotal).toList());
-        return new AuditView(total, initial, total.equals(initial), prepared(own.get()), transfers.count());
+        return new AuditView(
+                total,
+                initial,
+                total.equals(initial),
+                prepared(own.get()),
+                transfers.count(),
+                effects.fees().orElse(null),
+                effects.events().orElse(null));
     }
 
     private List<BankClient.BankAudit> sums(AtomicReference<String> own) {

@@ -9,14 +9,19 @@ import org.springframework.data.annotation.Id;
  * @param debited the source account
  * @param credited the target account
  * @param amountCents the amount transferred
+ * @param feeCents the fee, which the payment provider collects outside the accounts
+ * @param announced whether a "transferred" event was published
  */
-record Transfer(@Id String transactionId, String debited, String credited, long amountCents) {
+record Transfer(
+        @Id String transactionId, String debited, String credited, long amountCents, long feeCents, boolean announced) {
 
-    static Transfer of(String transaction, TransferOrder order) {
+    static Transfer of(String transaction, TransferOrder order, long feeCents, boolean announced) {
         return new Transfer(
                 transaction,
                 order.from().toString(),
                 order.to().toString(),
-                order.amount().cents());
+                order.amount().cents(),
+                feeCents,
+                announced);
     }
 }

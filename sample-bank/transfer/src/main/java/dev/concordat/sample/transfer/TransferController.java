@@ -1,5 +1,6 @@
 package dev.concordat.sample.transfer;
 
+import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.UnknownOutcomeException;
 import dev.concordat.sample.Problem;
@@ -65,6 +66,9 @@ class TransferController {
         } catch (GlobalTransactionAbortedException e) {
             return answers.refused(
                     Problems.aborted(e.reason()).in(e.transaction().value()));
+        } catch (BranchRefusedException e) {
+            return answers.refused(Problems.aborted("it timed out, or a branch was refused")
+                    .in(e.transaction().value()));
         } catch (UnknownOutcomeException e) {
             return answers.refused(Problems.outcomeUnknown().in(e.transaction().value()));
         }

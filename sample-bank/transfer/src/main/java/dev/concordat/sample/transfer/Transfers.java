@@ -15,12 +15,22 @@ class Transfers {
     private final TransferRecords records;
     private final Answers answers;
     private final Optional<DailyLimit> dailyLimit;
+    private final Optional<Fees> fees;
+    private final Optional<TransferEvents> events;
 
-    Transfers(Teller teller, TransferRecords records, Answers answers, Optional<DailyLimit> dailyLimit) {
+    Transfers(
+            Teller teller,
+            TransferRecords records,
+            Answers answers,
+            Optional<DailyLimit> dailyLimit,
+            Optional<Fees> fees,
+            Optional<TransferEvents> events) {
         this.teller = teller;
         this.records = records;
         this.answers = answers;
         this.dailyLimit = dailyLimit;
+        this.fees = fees;
+        this.events = events;
     }
 
     /**
@@ -36,12 +46,15 @@ class Transfers {
                 GlobalTransactionContext.current().orElseThrow().id().value();
         try {
             dailyLimit.ifPresent(limit -> limit.check(order));
+            long fee = fees.map(provider -> provider.charge(transaction)).orElse(0L);
             order.entries().forEach(entry -> teller.book(entry.getKey(), entry.getValue()));
+            Transfer transfer = Transfer.of(transaction, order, fee, events.isPresent());
+            events.ifPresent(queue -> queue.publish(transfer));
+            Answer answer = answers.committed(transaction);
+            records.write(transfer, claim, answer);
+            return answer;
         } catch (ProblemException e) {
             throw new ProblemException(e.problem().in(transaction));
         }
-        Answer answer = answers.committed(transaction);
-        records.write(Transfer.of(transaction, order), claim, answer);
-        return answer;
     }
 }

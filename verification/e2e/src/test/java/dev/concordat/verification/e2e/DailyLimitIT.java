@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -22,6 +23,9 @@ class DailyLimitIT {
 
     private static final int CLIENTS = 64;
     private static final long LIMIT_CENTS = 500;
+    /** The last client waits for all the others. */
+    private static final List<String> QUEUEING = List.of("--transfer.timeout=30s", "--concordat.locks.max-wait=20s");
+
     private static final String LIMIT = "--transfer.daily-limit=5.00";
 
     @Test
@@ -44,7 +48,9 @@ class DailyLimitIT {
     }
 
     private static List<Http.Answer> sendConcurrently(Sample sample, int customer, List<String> arguments) {
-        JavaProcess service = sample.stack().startTransferInstance(arguments);
+        JavaProcess service = sample.stack()
+                .startTransferInstance(
+                        Stream.concat(arguments.stream(), QUEUEING.stream()).toList());
         try (ExecutorService clients = Executors.newVirtualThreadPerTaskExecutor()) {
             URI transfers = service.url().resolve("/transfers");
             List<Http.Answer> answers = IntStream.range(0, CLIENTS)

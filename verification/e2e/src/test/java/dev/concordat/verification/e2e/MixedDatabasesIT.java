@@ -3,11 +3,13 @@ package dev.concordat.verification.e2e;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Load;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
 import dev.concordat.verification.stack.StackPorts;
 import dev.concordat.verification.support.JavaProcess;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +24,7 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import tools.jackson.databind.JsonNode;
 
-/** Runs the sample with bank-a on PostgreSQL, and bank-b and the transfer service on MariaDB. */
+/** Runs the sample with bank-a on PostgreSQL, and bank-b and the transfer service on MariaDB, with fees and events. */
 @Tag("long")
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64", disabledReason = "the bundled MariaDB runs only there")
 class MixedDatabasesIT {
@@ -40,7 +42,12 @@ class MixedDatabasesIT {
                 repository,
                 Path.of("target/mixed-logs"),
                 StackPorts.free(1),
-                Map.of("transfer", List.of("--transfer.timeout=5s", "--transfer.lease=6s")));
+                Map.of(
+                        "transfer",
+                        List.of(
+                                "--spring.profiles.active=fees,events",
+                                "--transfer.timeout=5s",
+                                "--transfer.lease=6s")));
         stack = Stack.prepare(plan, Set.of("bank-b", "transfer"));
         stack.startCoordinators();
         stack.startServices();
@@ -95,11 +102,12 @@ class MixedDatabasesIT {
         Set<String> recorded = stack.books().recorded();
         assertThat(recorded.stream().filter(id -> !before.contains(id)))
                 .containsExactlyInAnyOrderElementsOf(load.tally().acknowledged());
-        await().atMost(Sample.LIMIT).untilAsserted(() -> {
+        await().atMost(Sample.LIMIT).ignoreException(UncheckedIOException.class).untilAsserted(() -> {
             JsonNode audit = audit();
             assertThat(audit.path("conserved").asBoolean()).isTrue();
             assertThat(audit.path("prepared").asInt()).isZero();
             assertThat(audit.path("transfers").asInt()).isEqualTo(recorded.size());
+            assertThat(EffectAudit.of(stack)).isEqualTo(EffectAudit.expectedAfter(recorded.size()));
         });
     }
 

@@ -84,6 +84,7 @@ public final class Commands {
                 ports.transfer(),
                 database,
                 List.of(
+                        "--transfer.data-dir=" + data.resolve("transfer"),
                         "--transfer.banks.bank-a=" + url("bank-a", ports.bankA()),
                         "--transfer.banks.bank-b=" + url("bank-b", ports.bankB())));
     }
