@@ -61,6 +61,11 @@
     </dependency>
     <dependency>
       <groupId>dev.concordat</groupId>
+      <artifactId>concordat-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.concordat</groupId>
       <artifactId>concordat-verification-support</artifactId>
       <scope>test</scope>
     </dependency>

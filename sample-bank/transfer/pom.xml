@@ -79,7 +79,6 @@
     <dependency>
       <groupId>dev.concordat</groupId>
       <artifactId>concordat-test</artifactId>
-      <version>${project.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -81,3 +81,6 @@ spring:
       persistent: true
       data-directory: ${transfer.data-dir}/broker
       queues: transferred
+logging:
+  level:
+    org.apache.activemq.audit: warn

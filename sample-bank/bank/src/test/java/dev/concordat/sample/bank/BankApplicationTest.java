@@ -1,13 +1,19 @@
 package dev.concordat.sample.bank;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.springframework.test.web.servlet.request.MockMvcRequestBuilders.post;
+import static org.springframework.test.web.servlet.result.MockMvcResultMatchers.status;
 
+import dev.concordat.test.CallerTransaction;
+import dev.concordat.test.ConcordatTest;
+import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 import org.springframework.boot.test.web.server.LocalServerPort;
 import org.springframework.http.HttpHeaders;
@@ -18,8 +24,9 @@ import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 import org.springframework.web.client.RestClient;
 
-/** Tests the responses of a bank that runs without a coordinator. */
+/** Tests the responses of a bank with the test kit, which plays the caller and the coordinator. */
 @SpringBootTest(webEnvironment = SpringBootTest.WebEnvironment.RANDOM_PORT)
+@ConcordatTest
 class BankApplicationTest {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();
@@ -27,6 +34,9 @@ class BankApplicationTest {
 
     @LocalServerPort
     private int port;
+
+    @Autowired
+    private ConcordatTester concordat;
 
     private RestClient client;
 
@@ -50,6 +60,23 @@ class BankApplicationTest {
         var body = client.get().uri("/accounts/100").retrieve().body(String.class);
 
         assertThat(body).isEqualTo("{\"account\":\"bank-a/100\",\"balance\":\"1000.00\"}");
+    }
+
+    @Test
+    void entryIsPostedOnlyIfItsTransactionCommits() throws Exception {
+        var entry = post("/accounts/50/entries")
+                .contentType(MediaType.APPLICATION_JSON)
+                .content("{\"amount\":\"5.00\"}");
+        CallerTransaction aborted = concordat.begin();
+        aborted.mvc().perform(entry).andExpect(status().isNoContent());
+        aborted.abort();
+
+        CallerTransaction committed = concordat.begin();
+        committed.mvc().perform(entry).andExpect(status().isNoContent());
+        committed.commit();
+
+        assertThat(client.get().uri("/accounts/50").retrieve().body(String.class))
+                .contains("1005.00");
     }
 
     @ParameterizedTest

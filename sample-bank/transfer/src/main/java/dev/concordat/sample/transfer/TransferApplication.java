@@ -17,6 +17,9 @@ import org.springframework.context.annotation.Import;
 class TransferApplication {
 
     public static void main(String[] arguments) {
+        // On Java 25 Netty avoids Unsafe by default, and the embedded Artemis then cannot load its journal after a
+        // restart.
+        System.getProperties().putIfAbsent("io.netty.noUnsafe", "false");
         SpringApplication.run(TransferApplication.class, arguments);
     }
 }

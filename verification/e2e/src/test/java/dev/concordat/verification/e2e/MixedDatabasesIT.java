@@ -38,16 +38,8 @@ class MixedDatabasesIT {
     @BeforeAll
     static void start() {
         Path repository = Path.of(System.getProperty("concordat.repository", "../.."));
-        StackPlan plan = new StackPlan(
-                repository,
-                Path.of("target/mixed-logs"),
-                StackPorts.free(1),
-                Map.of(
-                        "transfer",
-                        List.of(
-                                "--spring.profiles.active=fees,events",
-                                "--transfer.timeout=5s",
-                                "--transfer.lease=6s")));
+        StackPlan plan =
+                new StackPlan(repository, Path.of("target/mixed-logs"), StackPorts.free(1), EffectAudit.ENABLED);
         stack = Stack.prepare(plan, Set.of("bank-b", "transfer"));
         stack.startCoordinators();
         stack.startServices();

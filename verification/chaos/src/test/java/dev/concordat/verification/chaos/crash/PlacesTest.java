@@ -6,8 +6,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +23,8 @@ class PlacesTest {
     private static final Pattern PLACE =
             Pattern.compile("CLASS (dev\\.concordat\\.[\\w.]+)\\s+METHOD (\\w+)", Pattern.MULTILINE);
     private static final Pattern PARAMETER = Pattern.compile("reached\\(\"\\w+\", \\$(\\d)");
+    private static final Pattern TYPE =
+            Pattern.compile("dev\\.concordat\\.(?:participant|coordinator)[a-z.]*\\.[A-Z]\\w*");
     private static final List<Path> SOURCES = List.of(
             Path.of("../../coordinator/src/main/java"),
             Path.of("../../participant-starter/core/src/main/java"),
@@ -66,6 +70,17 @@ class PlacesTest {
         Path source = Path.of("src/test/java/dev/concordat/verification/chaos/crash", test + ".java");
 
         assertThat(missing(Files.readString(source))).isEmpty();
+    }
+
+    /** A rule whose condition names an unknown type is skipped too. */
+    @Test
+    void typesInMutantRulesExist() throws IOException {
+        String rules = Files.readString(
+                Path.of("src/test/java/dev/concordat/verification/chaos/crash/NegativeControlsIT.java"));
+
+        assertThat(TYPE.matcher(rules).results().map(MatchResult::group))
+                .isNotEmpty()
+                .noneMatch(type -> source(type).isEmpty());
     }
 
     private static List<String> missing(String rules) {

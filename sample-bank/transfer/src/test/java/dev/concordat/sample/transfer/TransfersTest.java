@@ -1,0 +1,87 @@
+package dev.concordat.sample.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import dev.concordat.test.ConcordatTest;
+import dev.concordat.test.ConcordatTester;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.test.context.DynamicPropertyRegistry;
+import org.springframework.test.context.DynamicPropertySource;
+
+/** Tests transfers with the test kit: an in-memory coordinator, and a stub that accepts every entry for both banks. */
+@SpringBootTest
+@ConcordatTest
+class TransfersTest {
+
+    private static final Database DATABASE = PostgresServer.shared().createDatabase();
+    private static final TransferRequest REQUEST = new TransferRequest("bank-a/7", "bank-b/12", "10.00");
+    private static HttpServer banks;
+
+    @Autowired
+    private ConcordatTester concordat;
+
+    @Autowired
+    private TransferController controller;
+
+    @Autowired
+    private TransferRepository transfers;
+
+    @BeforeAll
+    static void startBanks() throws IOException {
+        banks = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        banks.createContext("/accounts", exchange -> {
+            exchange.getRequestBody().readAllBytes();
+            exchange.sendResponseHeaders(204, -1);
+            exchange.close();
+        });
+        banks.start();
+    }
+
+    @AfterAll
+    static void stopBanks() {
+        banks.stop(0);
+    }
+
+    @DynamicPropertySource
+    static void properties(DynamicPropertyRegistry registry) {
+        registry.add("spring.datasource.url", DATABASE::url);
+        registry.add("spring.datasource.username", DATABASE::user);
+        registry.add("spring.datasource.password", DATABASE::password);
+        for (String bank : List.of("bank-a", "bank-b")) {
+            registry.add(
+                    "transfer.banks." + bank,
+                    () -> "http://127.0.0.1:" + banks.getAddress().getPort());
+        }
+    }
+
+    @Test
+    void abortedTransferIsNotRecorded() {
+        long before = transfers.count();
+        concordat.abortNextCommit();
+
+        assertThat(controller.transfer(REQUEST, null).getBody()).contains("aborted");
+        assertThat(transfers.count()).isEqualTo(before);
+    }
+
+    @Test
+    void repeatingATransferWithAnUnknownOutcomeDoesNotBookItTwice() {
+        long before = transfers.count();
+        concordat.loseNextCommitResponse();
+
+        assertThat(controller.transfer(REQUEST, "key-1").getBody()).contains("outcome-unknown");
+        assertThat(controller.transfer(REQUEST, "key-1").getStatusCode().value())
+                .isEqualTo(201);
+        assertThat(transfers.count()).isEqualTo(before + 1);
+    }
+}
