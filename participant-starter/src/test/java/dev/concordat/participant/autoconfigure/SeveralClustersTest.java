@@ -139,6 +139,19 @@ class SeveralClustersTest {
     }
 
     @Test
+    void furtherClusterThatReportsNoIdIsNeverAskedForOutcomes() {
+        b.behave(request -> new StubCoordinator.Answer(200, "{\"leader\":\"n1\",\"members\":[],\"outcomes\":[]}"));
+        two.run(context -> {
+            await().atMost(LIMIT)
+                    .untilAsserted(
+                            () -> assertThat(call(context, "b").getStatus()).isEqualTo(409));
+
+            recovery(context, "b").run();
+            assertThat(inquiries(b)).isEmpty();
+        });
+    }
+
+    @Test
     void callForAnUnknownClusterFails() {
         one.run(context -> {
             MockHttpServletResponse response = call(context, "b");

@@ -43,6 +43,7 @@ public final class ClusterMonitor implements AutoCloseable {
     });
     private final ReentrantLock refreshing = new ReentrantLock();
     private final Set<String> checked = new HashSet<>();
+    private final Set<String> unusable = new HashSet<>();
     private volatile long refreshedAt = System.nanoTime();
     private @Nullable String reported;
 
@@ -96,10 +97,7 @@ public final class ClusterMonitor implements AutoCloseable {
     private List<Future<?>> apply(Map<String, Share> shares) {
         shares.forEach((id, share) -> {
             if (clusters.find(id).isEmpty()) {
-                CoordinatorClient client = source.connect(id);
-                Cluster added = new Cluster(id, false, () -> client);
-                added.setShare(share);
-                clusters.add(added);
+                add(id, share);
             }
         });
         List<Future<?>> first = new ArrayList<>();
@@ -112,6 +110,23 @@ public final class ClusterMonitor implements AutoCloseable {
             }
         }
         return first;
+    }
+
+    /** One faulty registry entry must not keep the other clusters from being used and recovered. */
+    private void add(String id, Share share) {
+        try {
+            CoordinatorClient client = source.connect(id);
+            Cluster added = new Cluster(id, false, () -> client);
+            added.setShare(share);
+            clusters.add(added);
+        } catch (RuntimeException e) {
+            if (checked.isEmpty() && !source.isPolled()) {
+                throw e;
+            }
+            if (unusable.add(id)) {
+                LOG.error("Could not add a coordinator cluster, retrying, cluster={}, problem={}", id, e.toString());
+            }
+        }
     }
 
     private Future<?> startChecks(Cluster cluster) {
