@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.DataAccessException;
@@ -69,7 +70,9 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
      */
     public TccRuntime(ApplicationContext context, TccMethods methods, Supplier<@Nullable Participation> participation) {
         this.methods = methods;
-        this.managers = new TccManagers(context);
+        // Spring finds the @Qualifier of a bean method only through the bean factory, not through its context.
+        this.managers = new TccManagers(
+                context.getAutowireCapableBeanFactory() instanceof ListableBeanFactory factory ? factory : context);
         this.values = new TccValues(SingletonSupplier.of(() -> Json.ofApplication(context))::obtain);
         this.handlers = new TccHandlers(
                 context,
