@@ -1,6 +1,7 @@
 package dev.concordat.verification.probe;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
@@ -27,13 +28,25 @@ record Death(Victim victim, Moment moment, int step, Duration lag) {
     enum Victim {
         INITIATOR,
         PARTICIPANT,
-        LEADER
+        LEADER,
+        /** The MariaDB server of mixed plans. */
+        DATABASE
+    }
+
+    /** Returns the victims of consecutive seeds. */
+    static List<Victim> victims(Repertoire repertoire) {
+        List<Victim> victims = new ArrayList<>(List.of(Victim.INITIATOR, Victim.PARTICIPANT, Victim.LEADER));
+        if (repertoire.isMixed()) {
+            victims.addAll(List.of(Victim.DATABASE, Victim.INITIATOR, Victim.PARTICIPANT, Victim.DATABASE));
+        }
+        return victims;
     }
 
     /** Derives the kill from a plan, deterministically. */
     static Death in(Plan plan) {
         Random random = new Random(plan.seed() * SPREAD);
-        Victim victim = Victim.values()[Math.floorMod(plan.seed(), Victim.values().length)];
+        List<Victim> victims = victims(Repertoire.chosen());
+        Victim victim = victims.get(Math.floorMod(plan.seed(), victims.size()));
         int steps = 2 + 4 * (int) plan.steps().stream().flatMap(Step::all).count();
         List<Moment> later = plan.converses() && victim != Victim.INITIATOR ? OF_CONVERSATIONS : USUAL;
         Moment moment = random.nextBoolean() ? Moment.STEP : later.get(random.nextInt(later.size()));

@@ -29,7 +29,7 @@ class DeathTest {
                         death.victim(), victim -> EnumSet.noneOf(Moment.class))
                 .add(death.moment()));
 
-        assertThat(moments).containsOnlyKeys(Victim.values());
+        assertThat(moments).containsOnlyKeys(Death.victims(Repertoire.whole()));
         // The initiator prepares its own branches without a prepare order.
         assertThat(moments.remove(Victim.INITIATOR))
                 .containsExactly(Moment.STEP, Moment.WORK_DONE, Moment.OUTCOME_KNOWN, Moment.TOLD, Moment.OBEYED);
@@ -43,7 +43,7 @@ class DeathTest {
                         .limit(6)
                         .map(plan -> Death.in(plan).victim())
                         .toList())
-                .satisfies(victims -> assertThat(Victim.values())
+                .satisfies(victims -> assertThat(Death.victims(Repertoire.whole()))
                         .allSatisfy(victim ->
                                 assertThat(victims).filteredOn(victim::equals).hasSize(2)));
     }

@@ -8,6 +8,8 @@ final class Doom {
 
     /** The victim name that stands for the current coordinator leader. */
     static final String LEADER = "leader";
+    /** The victim name that stands for the MariaDB server. */
+    static final String DATABASE = "database";
 
     private final Death death;
     private final String initiator;
@@ -44,6 +46,7 @@ final class Doom {
                     case INITIATOR -> initiator;
                     case PARTICIPANT -> moment.isCallback() ? process : helper;
                     case LEADER -> LEADER;
+                    case DATABASE -> DATABASE;
                 });
     }
 
@@ -52,7 +55,7 @@ final class Doom {
                 switch (death.victim()) {
                     case INITIATOR -> ours;
                     case PARTICIPANT -> moment.isCallback() ? !ours : helper != null;
-                    case LEADER -> true;
+                    case LEADER, DATABASE -> true;
                 };
         if (death.moment() != Moment.STEP) {
             return there && moment == death.moment();

@@ -11,7 +11,7 @@ import java.util.Set;
  * @param writes all attempted writes, identified by their marks
  * @param units all units that were opened
  * @param ended whether each unit succeeded, by number; a missing unit had not ended
- * @param cut the units that had not ended when their process was killed
+ * @param cut the units that had not ended when their process was killed, or whose database was killed during their commit
  * @param scopes the run's global transactions, by unit number
  */
 record History(

@@ -9,8 +9,10 @@ import dev.concordat.verification.probe.Step.Border;
 import dev.concordat.verification.probe.Step.End;
 import dev.concordat.verification.probe.Step.Means;
 import dev.concordat.verification.probe.Step.Service;
+import dev.concordat.verification.probe.Step.Store;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -115,29 +117,53 @@ class Interpreter {
     }
 
     private void write(Step.Write write, Unit around, Notes notes) {
-        boolean outside = write.means() == Means.AUTO_COMMIT || write.means() == Means.AUTO_COMMIT_FUNCTION;
-        if (!outside) {
+        if (write.means().isTcc()) {
+            tcc(write, around, notes);
+        } else if (write.means().isOutside()) {
+            alone(write, around, notes);
+        } else {
             writes.write(write.store(), meansIn(around, write.means()), notes.run(), mark(write, around, notes));
-            return;
         }
-        Unit unit = notes.open(around, Unit.Kind.LOCAL, "auto-commit by " + write.means());
+    }
+
+    /** Like a call, a TCC branch is not part of the local transaction around it. Without a global one it is skipped. */
+    private void tcc(Step.Write write, Unit around, Notes notes) {
+        if (GlobalTransactionContext.current().isPresent()) {
+            Unit branch = notes.open(around, Unit.Kind.CALL, "TCC branch");
+            try {
+                alone(write, branch, notes);
+            } finally {
+                notes.ended(branch);
+            }
+        }
+    }
+
+    private void alone(Step.Write write, Unit around, Notes notes) {
+        Unit unit = notes.open(around, Unit.Kind.LOCAL, "write by " + write.means());
         try {
             String mark = mark(write, unit, notes);
             Locals.inside(write.store(), () -> writes.write(write.store(), write.means(), notes.run(), mark));
             notes.ended(unit);
         } catch (RuntimeException e) {
-            notes.failed(unit, e);
+            failedAtCommit(unit, write.store(), e, notes);
             throw e;
         }
+    }
+
+    /** A server that is killed during a local commit may have committed. */
+    private void failedAtCommit(Unit unit, Store store, RuntimeException failure, Notes notes) {
+        notes.failed(unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure);
     }
 
     private String mark(Step.Write write, Unit unit, Notes notes) {
         return notes.write(unit, new Place(self, write.store()));
     }
 
-    /** Replaces a raw COMMIT outside a global transaction, where an application may end its transaction in any way. */
+    /** Outside a global transaction, replaces a raw COMMIT and a message, which a rollback does not undo there. */
     private static Means meansIn(Unit around, Means means) {
-        return means == Means.RAW_COMMIT && isIndependent(around) ? Means.JDBC : means;
+        boolean replaced = (means == Means.RAW_COMMIT && isIndependent(around))
+                || (means == Means.MESSAGE && GlobalTransactionContext.current().isEmpty());
+        return replaced ? Means.JDBC : means;
     }
 
     private void local(Step.Local local, Unit around, Notes notes) {
@@ -145,10 +171,12 @@ class Interpreter {
                 around,
                 local.border() == Border.REQUIRES_NEW ? Unit.Kind.LOCAL_NEW : Unit.Kind.LOCAL,
                 "local " + local.store() + " " + local.border() + " ends by " + local.end());
+        AtomicBoolean committing = new AtomicBoolean();
         try {
             locals.run(local.store(), local.border(), status -> {
                 run(local.steps(), unit, notes);
                 end(local, unit, status);
+                committing.set(status.isNewTransaction() && !status.isRollbackOnly());
             });
             if (local.end() == End.ROLLBACK_ONLY) {
                 notes.failed(unit, new PlannedException(local.end().toString()));
@@ -156,7 +184,11 @@ class Interpreter {
                 notes.ended(unit);
             }
         } catch (RuntimeException e) {
-            notes.failed(unit, e);
+            if (committing.get()) {
+                failedAtCommit(unit, local.store(), e, notes);
+            } else {
+                notes.failed(unit, e);
+            }
             if (!local.caught()) {
                 throw e;
             }

@@ -5,6 +5,7 @@ import dev.concordat.verification.probe.History.Place;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,7 +16,11 @@ import org.jspecify.annotations.Nullable;
 /** Records the events of one run across all its services. Thread-safe. */
 final class Journal implements Notes {
 
+    /** Begins the reason of a failure after which a local transaction may still have committed. */
+    static final String IN_DOUBT = "in doubt: ";
+
     private final String run;
+    private final Set<Integer> inDoubt = new HashSet<>();
     private final Function<Step.Service, URI> urls;
     private final List<Unit> units = new ArrayList<>();
     private final List<History.Write> writes = new ArrayList<>();
@@ -76,6 +81,9 @@ final class Journal implements Notes {
     @Override
     public synchronized void failed(Unit unit, String why) {
         ended.put(unit.number(), false);
+        if (why.startsWith(IN_DOUBT)) {
+            inDoubt.add(unit.number());
+        }
         events.add(unit.number() + " " + unit.what() + " failed: " + why);
     }
 
@@ -131,7 +139,9 @@ final class Journal implements Notes {
      * @param dead the processes that were killed
      */
     synchronized History history(Set<String> dead) {
-        return new History(writes, units, ended, cut(dead), scopes);
+        Set<Integer> unclear = new HashSet<>(cut(dead));
+        unclear.addAll(inDoubt);
+        return new History(writes, units, ended, unclear, scopes);
     }
 
     private Set<Integer> cut(Set<String> dead) {

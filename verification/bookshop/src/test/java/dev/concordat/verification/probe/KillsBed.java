@@ -49,7 +49,8 @@ final class KillsBed implements Bed, AutoCloseable {
     private static final Duration LONGEST_RUN = Duration.ofMinutes(2);
 
     private final Site site = Site.shared();
-    private final ProbeDatabases databases = new ProbeDatabases(site, "kills", Service.CALLABLE);
+    private final ProbeDatabases databases = new ProbeDatabases(
+            site, "kills", Service.CALLABLE, Repertoire.chosen().isMixed());
     private final Fleet fleet = new Fleet();
     private final Desk desk = new Desk(this::kill);
     private final FaultyWays ways = new FaultyWays();
@@ -196,7 +197,15 @@ final class KillsBed implements Bed, AutoCloseable {
         }
     }
 
+    /** Waits until a killed database server is running again. */
+    void awaitDatabases() {
+        databases.mixed().ifPresent(MixedServers::awaitRunning);
+    }
+
     private boolean kill(String victim) {
+        if (victim.equals(Doom.DATABASE)) {
+            return databases.mixed().orElseThrow().kill();
+        }
         if (victim.equals(Doom.LEADER)) {
             return cluster.leader().map(fleet::kill).orElse(false);
         }
@@ -208,8 +217,7 @@ final class KillsBed implements Bed, AutoCloseable {
 
     @Override
     public List<String> open(Collection<String> transactions) {
-        List<String> open = new ArrayList<>(site.prepared());
-        open.addAll(site.held());
+        List<String> open = open();
         open.removeIf(name -> transactions.stream().noneMatch(name::contains));
         if (open.isEmpty()) {
             for (String transaction : transactions) {
@@ -226,6 +234,7 @@ final class KillsBed implements Bed, AutoCloseable {
     List<String> open() {
         List<String> open = new ArrayList<>(site.prepared());
         open.addAll(site.held());
+        open.addAll(databases.open());
         return open;
     }
 
@@ -283,6 +292,7 @@ final class KillsBed implements Bed, AutoCloseable {
     @Override
     public void close() {
         fleet.close();
+        databases.close();
         desk.close();
         ways.close();
         leash.close();

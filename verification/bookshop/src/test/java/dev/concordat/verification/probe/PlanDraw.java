@@ -66,8 +66,8 @@ final class PlanDraw {
                     any(repertoire.scopes()), list(1 + random.nextInt(2), () -> leafOrCall(callDepth)), fault(3));
         }
         Means outside = any(repertoire.means());
-        if (isAutoCommit(outside) && !peaceful) {
-            return new Step.Write(any(repertoire.stores()), outside);
+        if ((outside.isOutside() || outside.isTcc()) && (outside.harmless || !peaceful)) {
+            return new Step.Write(outside.store(any(repertoire.stores())), outside);
         }
         return local(null, 0, callDepth);
     }
@@ -124,12 +124,8 @@ final class PlanDraw {
         }
         Means means = oneIn(2) ? any(repertoire.means()) : Means.JDBC;
         boolean impossible =
-                isAutoCommit(means) || (peaceful && !means.harmless) || (means == Means.JPA && store != Store.DEFAULT);
-        return new Step.Write(store, impossible ? Means.JDBC : means);
-    }
-
-    private static boolean isAutoCommit(Means means) {
-        return means == Means.AUTO_COMMIT || means == Means.AUTO_COMMIT_FUNCTION;
+                means.isOutside() || (peaceful && !means.harmless) || (means == Means.JPA && store != Store.DEFAULT);
+        return impossible ? new Step.Write(store, Means.JDBC) : new Step.Write(means.store(store), means);
     }
 
     private boolean fault(int of) {

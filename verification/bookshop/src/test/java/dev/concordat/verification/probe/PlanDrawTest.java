@@ -35,6 +35,17 @@ class PlanDrawTest {
     }
 
     @Test
+    void mixedPlansUseEveryMeans() {
+        assertThat(LongStream.range(0, 200)
+                        .mapToObj(seed -> new PlanDraw(seed, Repertoire.mixed()).draw())
+                        .flatMap(plan -> plan.steps().stream())
+                        .flatMap(Step::all)
+                        .filter(Step.Write.class::isInstance)
+                        .map(step -> ((Step.Write) step).means()))
+                .contains(Means.values());
+    }
+
+    @Test
     void aFairShareOfPlansIsFaultFree() {
         assertThat(PLANS.stream().filter(Plan::isHarmless)).hasSizeBetween(PLANS.size() / 5, PLANS.size() / 2);
     }

@@ -31,6 +31,7 @@ import org.springframework.web.service.registry.ImportHttpServices;
     Increments.class,
     Interpreter.class,
     Locals.class,
+    MixedWrites.class,
     ProbeController.class,
     Retries.class,
     Scopes.class,

@@ -56,8 +56,8 @@ final class ProbeBed implements Bed, AutoCloseable {
     private final ConfigurableApplicationContext shop;
     private final ConfigurableApplicationContext worker;
 
-    ProbeBed() throws IOException {
-        this("probe", service -> Map.of(), Site.shared()::status);
+    ProbeBed(String prefix, Repertoire repertoire) throws IOException {
+        this(prefix, repertoire, service -> Map.of(), Site.shared()::status);
     }
 
     /**
@@ -67,9 +67,13 @@ final class ProbeBed implements Bed, AutoCloseable {
      * @param further each service's properties that override the usual ones
      * @param statuses returns the status of a transaction by its id
      */
-    ProbeBed(String prefix, Function<Service, Map<String, String>> further, Function<String, Optional<String>> statuses)
+    ProbeBed(
+            String prefix,
+            Repertoire repertoire,
+            Function<Service, Map<String, String>> further,
+            Function<String, Optional<String>> statuses)
             throws IOException {
-        this.databases = new ProbeDatabases(site, prefix, List.of(Service.values()));
+        this.databases = new ProbeDatabases(site, prefix, List.of(Service.values()), repertoire.isMixed());
         this.further = further;
         this.statuses = statuses;
         Path directory = Files.createTempDirectory("concordat-probe-");
@@ -171,6 +175,7 @@ final class ProbeBed implements Bed, AutoCloseable {
     public List<String> open(Collection<String> transactions) {
         List<String> open = new ArrayList<>(site.prepared());
         open.addAll(site.held());
+        open.addAll(databases.open());
         return open;
     }
 
@@ -193,6 +198,7 @@ final class ProbeBed implements Bed, AutoCloseable {
         worker.close();
         shop.close();
         stock.stop();
+        databases.close();
         gateway.close();
         desk.close();
         ways.close();

@@ -49,7 +49,7 @@ class ProbeClustersIT {
             JavaProcess c = SingleNodeCluster.start("c", data, leash);
             clusters.putAll(Map.of("b", b.url(), "c", c.url()));
             Stream.of(b, c).forEach(JavaProcess::awaitReady);
-            try (ProbeBed bed = new ProbeBed("clusters", this::settings, this::status)) {
+            try (ProbeBed bed = new ProbeBed("clusters", Repertoire.whole(), this::settings, this::status)) {
                 Probe probe = new Probe(bed);
                 stage(
                         probe,

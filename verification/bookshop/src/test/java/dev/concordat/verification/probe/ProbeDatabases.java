@@ -18,23 +18,33 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Creates and reads the databases of the probe's services. */
-final class ProbeDatabases {
+final class ProbeDatabases implements AutoCloseable {
 
     private final Map<Place, Database> databases = new LinkedHashMap<>();
+    private final Optional<MixedServers> mixed;
 
     /**
      * Creates the databases.
      *
      * @param prefix the prefix of their names
+     * @param isMixed whether some are on MariaDB, and there is a broker
      */
-    ProbeDatabases(Site site, String prefix, List<Service> services) {
+    ProbeDatabases(Site site, String prefix, List<Service> services, boolean isMixed) {
+        mixed = isMixed ? Optional.of(new MixedServers()) : Optional.empty();
         site.createRole(Writes.ROLE);
         for (Service service : services) {
             for (Store store : Store.values()) {
                 String name = (prefix + "_" + service + "_" + store).toLowerCase(Locale.ROOT);
-                databases.put(new Place(service, store), database(site, name));
+                Place place = new Place(service, store);
+                Database postgres = database(site, name);
+                databases.put(
+                        place,
+                        isMixed && MixedServers.isMariaDb(place)
+                                ? mixed.orElseThrow().createDatabase(name, place, postgres)
+                                : postgres);
             }
         }
     }
@@ -59,7 +69,10 @@ final class ProbeDatabases {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", service.name().toLowerCase(Locale.ROOT));
         settings.put("spring.jpa.open-in-view", "false");
-        settings.put("spring.jpa.properties.hibernate.default_schema", "public");
+        if (mixed.isEmpty() || !MixedServers.isMariaDb(new Place(service, Store.DEFAULT))) {
+            settings.put("spring.jpa.properties.hibernate.default_schema", "public");
+        }
+        mixed.map(MixedServers::settings).ifPresent(settings::putAll);
         // Tasks in this pool wait for calls that the same pool handles.
         settings.put("spring.task.execution.pool.core-size", "64");
         Database usual = at(service, Store.DEFAULT);
@@ -107,12 +120,35 @@ final class ProbeDatabases {
 
     /** Returns the rows of the given runs, by run and mark. */
     Map<String, Map<String, List<Place>>> rows(Collection<String> runs) {
+        if (mixed.isEmpty()) {
+            return stored(runs);
+        }
+        Map<String, Map<String, List<Place>>> rows = mixed.get().read(() -> stored(runs));
+        rows.replaceAll((run, marks) -> MixedWrites.settled(marks));
+        mixed.get().addMessages(rows);
+        return rows;
+    }
+
+    /** Returns what mixed plans have left open, apart from the branches on PostgreSQL. */
+    List<String> open() {
+        return mixed.map(servers -> servers.open(databases)).orElse(List.of());
+    }
+
+    Optional<MixedServers> mixed() {
+        return mixed;
+    }
+
+    @Override
+    public void close() {
+        mixed.ifPresent(MixedServers::close);
+    }
+
+    private Map<String, Map<String, List<Place>>> stored(Collection<String> runs) {
         Map<String, Map<String, List<Place>>> rows = new HashMap<>();
         databases.forEach((place, database) -> {
             try (Connection connection = database.connect();
-                    PreparedStatement query =
-                            connection.prepareStatement("select run, mark from marker where run = any(?)")) {
-                query.setArray(1, connection.createArrayOf("text", runs.toArray()));
+                    PreparedStatement query = connection.prepareStatement(
+                            "select run, mark from marker where run in ('" + String.join("', '", runs) + "')")) {
                 try (ResultSet row = query.executeQuery()) {
                     while (row.next()) {
                         rows.computeIfAbsent(row.getString(1), run -> new HashMap<>())

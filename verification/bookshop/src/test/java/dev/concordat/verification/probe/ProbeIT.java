@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,16 +28,28 @@ class ProbeIT {
 
     @Test
     void rowsOfGeneratedTransactionsMatchTheirDecisions() throws IOException {
-        List<Long> seeds = seeds();
+        run("probe", Repertoire.chosen(), seeds());
+    }
+
+    @Test
+    @Tag("long")
+    void mariaDbRowsTccEffectsAndMessagesMatchTheirDecisions() throws IOException {
+        run(
+                "mixed",
+                Repertoire.mixed(),
+                LongStream.rangeClosed(1, BATCH).boxed().toList());
+    }
+
+    private static void run(String prefix, Repertoire repertoire, List<Long> seeds) throws IOException {
         long start = System.nanoTime();
         List<Probe.Run> wrong = new ArrayList<>();
         int committed = 0;
-        try (ProbeBed bed = new ProbeBed()) {
+        try (ProbeBed bed = new ProbeBed(prefix, repertoire)) {
             Probe probe = new Probe(bed);
             long ready = System.nanoTime();
             for (int from = 0; from < seeds.size(); from += BATCH) {
                 List<Plan> plans = seeds.subList(from, Math.min(from + BATCH, seeds.size())).stream()
-                        .map(ProbeIT::plan)
+                        .map(seed -> new PlanDraw(seed, repertoire).draw())
                         .toList();
                 List<Probe.Run> runs = from % RESTART_EVERY == BATCH ? probe.runWithRestart(plans) : probe.run(plans);
                 runs.stream().filter(run -> !run.violations().isEmpty()).forEach(run -> {
@@ -53,7 +66,9 @@ class ProbeIT {
                     wrong.size(),
                     (System.nanoTime() - ready) / 1_000_000_000,
                     (ready - start) / 1_000_000_000);
-            assertThat(wrong).withFailMessage(() -> report(probe, wrong)).isEmpty();
+            assertThat(wrong)
+                    .withFailMessage(() -> report(probe, repertoire, wrong))
+                    .isEmpty();
         }
         // A run with only aborts could not detect a lost row.
         assertThat(committed).isGreaterThan(seeds.size() / 10);
@@ -69,11 +84,7 @@ class ProbeIT {
         return LongStream.range(first, first + runs).boxed().toList();
     }
 
-    private static Plan plan(long seed) {
-        return new PlanDraw(seed, Repertoire.chosen()).draw();
-    }
-
-    private static String report(Probe probe, List<Probe.Run> wrong) {
+    private static String report(Probe probe, Repertoire repertoire, List<Probe.Run> wrong) {
         StringBuilder text = new StringBuilder(wrong.size() + " plans went wrong, seeds "
                 + wrong.stream().map(run -> run.plan().seed()).toList());
         Probe.Run first = wrong.getFirst();
@@ -85,6 +96,7 @@ class ProbeIT {
                         SHRINKING_TRIALS)
                 .smallest(first.plan());
         text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
+                .append(repertoire.isMixed() ? " -Dprobe.repertoire=mixed" : "")
                 .append(" -Dprobe.seed=")
                 .append(first.plan().seed())
                 .append("\n")

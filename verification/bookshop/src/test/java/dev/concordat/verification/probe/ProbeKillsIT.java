@@ -47,7 +47,7 @@ class ProbeKillsIT {
 
     @Test
     void transactionsStayAtomicWhenAnyProcessIsKilled() throws Exception {
-        assertThat(oneOf == 1 || oneOf % Victim.values().length != 0)
+        assertThat(oneOf == 1 || oneOf % Death.victims(Repertoire.chosen()).size() != 0)
                 .as("-Dprobe.kills=%s would choose seeds of one kind of victim", oneOf)
                 .isTrue();
         long start = System.nanoTime();
@@ -87,6 +87,7 @@ class ProbeKillsIT {
         if (peaceful.isEmpty()) {
             bed.fleet().awaitWhole();
         }
+        bed.awaitDatabases();
         boolean kills = bed.fleet().isWhole() && !deadly.isEmpty();
         if (kills) {
             plans.add(deadly.remove());
@@ -148,6 +149,7 @@ class ProbeKillsIT {
         StringBuilder text = new StringBuilder(wrong.size() + " plans went wrong, seeds "
                 + wrong.stream().map(run -> run.plan().seed()).toList());
         text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
+                .append(Repertoire.chosen().isMixed() ? " -Dprobe.repertoire=mixed" : "")
                 .append(" -Dit.test=ProbeKillsIT -Dprobe.kills=1 -Dprobe.seed=")
                 .append(wrong.getFirst().plan().seed());
         wrong.stream().limit(20).forEach(run -> text.append("\n\n").append(told(run)));

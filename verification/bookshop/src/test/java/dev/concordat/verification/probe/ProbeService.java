@@ -33,6 +33,7 @@ class ProbeService {
         return List.of(
                 "-D" + DESK + "=" + desk.port(),
                 "-D" + PLACE + "=" + place,
+                "-D" + Repertoire.PROPERTY + "=" + System.getProperty(Repertoire.PROPERTY, "whole"),
                 "-D" + FaultyWays.PORT_PROPERTY + "=" + FaultyWays.PORT,
                 "-D" + FaultyWays.NOBODY_PROPERTY + "=" + FaultyWays.NOBODY);
     }

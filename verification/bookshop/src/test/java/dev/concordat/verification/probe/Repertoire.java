@@ -10,6 +10,8 @@ import dev.concordat.verification.probe.Step.Scope;
 import dev.concordat.verification.probe.Step.Store;
 import dev.concordat.verification.probe.Step.Threads;
 import dev.concordat.verification.probe.Step.Way;
+import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 
 /**
@@ -28,16 +30,46 @@ record Repertoire(
         List<Threads> threads,
         List<Scope> scopes) {
 
+    static final String PROPERTY = "probe.repertoire";
+
     /** Returns the repertoire that the property {@code probe.repertoire} selects. */
     static Repertoire chosen() {
-        return System.getProperty("probe.repertoire", "whole").equals("local") ? local() : whole();
+        return switch (System.getProperty(PROPERTY, "whole")) {
+            case "whole" -> whole();
+            case "local" -> local();
+            case "mixed" -> mixed();
+            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local or mixed");
+        };
     }
 
-    /** Returns all choices. */
+    /** Whether the plans need the {@link MixedServers}. */
+    boolean isMixed() {
+        return means.contains(Means.MESSAGE);
+    }
+
+    /** Returns all choices, with MyBatis, TCC branches and messages. The means that are listed twice are more frequent. */
+    static Repertoire mixed() {
+        List<Means> means = new ArrayList<>(List.of(Means.values()));
+        means.addAll(List.of(
+                Means.JPA,
+                Means.MYBATIS,
+                Means.MESSAGE,
+                Means.MESSAGE,
+                Means.LONE_MESSAGE,
+                Means.TCC,
+                Means.EXTERNAL_TCC));
+        return with(List.copyOf(means));
+    }
+
+    /** Returns all choices that need only PostgreSQL. */
     static Repertoire whole() {
+        return with(List.copyOf(EnumSet.range(Means.JDBC, Means.AUTO_COMMIT_FUNCTION)));
+    }
+
+    private static Repertoire with(List<Means> means) {
         return new Repertoire(
                 List.of(Store.values()),
-                List.of(Means.values()),
+                means,
                 List.of(Border.values()),
                 List.of(End.values()),
                 List.of(Client.values()),

@@ -106,11 +106,11 @@ final class Shrinking {
     }
 
     /**
-     * Whether the means cannot be simplified. An auto-commit write outside a local transaction would behave differently
+     * Whether the means cannot be simplified. A write outside a local transaction would behave differently
      * with other means.
      */
     private static boolean isPlain(Means means) {
-        return means == Means.JDBC || means == Means.AUTO_COMMIT || means == Means.AUTO_COMMIT_FUNCTION;
+        return means == Means.JDBC || means.isOutside() || means.isTcc();
     }
 
     private static List<Step> simplerLocals(Step.Local local) {

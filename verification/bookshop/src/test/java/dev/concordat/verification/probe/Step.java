@@ -149,12 +149,42 @@ sealed interface Step extends Serializable {
         /** Outside of a local transaction. */
         AUTO_COMMIT(false),
         /** Outside of a local transaction, by {@code select} of a function. */
-        AUTO_COMMIT_FUNCTION(false);
+        AUTO_COMMIT_FUNCTION(false),
+        /** The first of the means that only {@linkplain Repertoire#mixed() mixed} plans use. */
+        MYBATIS(true),
+        /** A message that is sent in a local transaction. */
+        MESSAGE(true),
+        /** A message that is sent outside of a local transaction. */
+        LONE_MESSAGE(true),
+        /** A TCC branch in the default database. */
+        TCC(true),
+        TCC_FAILING(false),
+        /** An external TCC branch in the second database. */
+        EXTERNAL_TCC(true),
+        EXTERNAL_TCC_FAILING(false);
 
         final boolean harmless;
 
         Means(boolean harmless) {
             this.harmless = harmless;
+        }
+
+        boolean isTcc() {
+            return this == TCC || this == TCC_FAILING || this == EXTERNAL_TCC || this == EXTERNAL_TCC_FAILING;
+        }
+
+        /** Whether the write is possible only where no local transaction is open. */
+        boolean isOutside() {
+            return this == AUTO_COMMIT || this == AUTO_COMMIT_FUNCTION || this == LONE_MESSAGE;
+        }
+
+        /** Returns the database that this means writes when the plan has chosen the given one. */
+        Store store(Store chosen) {
+            return switch (this) {
+                case TCC, TCC_FAILING -> Store.DEFAULT;
+                case EXTERNAL_TCC, EXTERNAL_TCC_FAILING -> Store.SECOND;
+                default -> chosen;
+            };
         }
     }
 
