@@ -25,7 +25,17 @@ final class Kafka {
 
     private static EmbeddedKafkaKraftBroker start() {
         EmbeddedKafkaKraftBroker broker = new EmbeddedKafkaKraftBroker(1, 1);
-        broker.brokerProperties(Map.of("auto.create.topics.enable", "false", "log.cleaner.enable", "false"));
+        broker.brokerProperties(Map.of(
+                "auto.create.topics.enable",
+                "false",
+                "log.cleaner.enable",
+                "false",
+                "transaction.state.log.replication.factor",
+                "1",
+                "transaction.state.log.min.isr",
+                "1",
+                "transaction.state.log.num.partitions",
+                "1"));
         broker.afterPropertiesSet();
         return broker;
     }

@@ -1,14 +1,20 @@
 package dev.concordat.verification.outbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.kafka.core.KafkaTemplate;
+import org.springframework.kafka.core.ProducerFactory;
 import org.springframework.test.context.DynamicPropertyRegistry;
 import org.springframework.test.context.DynamicPropertySource;
 
@@ -19,6 +25,35 @@ class PostgresOutboxIT extends OutboxCases {
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
         Shop.use(DATABASE, registry);
+    }
+
+    @Test
+    @Tag("long")
+    void missingTopicHoldsUpOnlyItsOwnMessages() {
+        work.both(() -> {
+            kafka.send(topic + "-later", "key", "waits").join();
+            send("passes");
+        });
+
+        await().atMost(PATIENCE).until(() -> Kafka.values(topic), List.of("passes")::equals);
+        String later = Kafka.create(topic + "-later", Map.of());
+        assertThat(delivered()).containsExactly("passes");
+        assertThat(Kafka.values(later)).containsExactly("waits");
+    }
+
+    @Test
+    @Tag("long")
+    void storesTheSendsOfATransactionalTemplate(@Autowired ProducerFactory<String, String> factory) {
+        KafkaTemplate<String, String> transactional = new KafkaTemplate<>(factory, Map.of("transactional.id", "shop-"));
+        concordat.abortNextCommit();
+
+        assertThatThrownBy(() ->
+                        work.both(() -> transactional.send(topic, "aborted").join()))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        work.both(() -> transactional.send(topic, "committed").join());
+        transactional.destroy();
+
+        assertThat(delivered()).containsExactly("committed");
     }
 
     @Test

@@ -24,6 +24,7 @@ final class Relay {
     /** The instance that holds the lock may have read its last batch before the commit that woke this one. */
     private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
 
+    private static final long LONGEST_IDLE_PAUSE_MILLIS = 25;
     private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
 
     private final OutboxStore store;
@@ -77,7 +78,8 @@ final class Relay {
 
     private void run() {
         try {
-            int busy = 0;
+            int repeats = 0;
+            Round before = Round.PROGRESS;
             while (!Thread.currentThread().isInterrupted()) {
                 boolean last = stopping;
                 wakeUps.drainPermits();
@@ -85,20 +87,23 @@ final class Relay {
                 if (last && round != Round.PROGRESS) {
                     return;
                 }
-                busy = round == Round.BUSY ? busy + 1 : 0;
-                pause(round, busy);
+                repeats = round == before ? Math.min(repeats + 1, 1_000) : 0;
+                before = round;
+                pause(round, repeats);
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void pause(Round round, int busy) throws InterruptedException {
+    private void pause(Round round, int repeats) throws InterruptedException {
         long interval = settings.pollInterval().toMillis();
         if (round == Round.EMPTY) {
+            // Every commit wakes the relay. This limits its queries while commits bring no messages.
+            Thread.sleep(Math.min(repeats * 5, LONGEST_IDLE_PAUSE_MILLIS));
             var unused = wakeUps.tryAcquire(interval, TimeUnit.MILLISECONDS);
         } else if (round != Round.PROGRESS && !stopping) {
-            Thread.sleep(round == Round.BUSY ? Math.min(interval, busy * BUSY_PAUSE.toMillis()) : interval);
+            Thread.sleep(round == Round.BUSY ? Math.min(interval, (repeats + 1) * BUSY_PAUSE.toMillis()) : interval);
         }
     }
 
