@@ -100,7 +100,7 @@ final class Relay {
         long interval = settings.pollInterval().toMillis();
         if (round == Round.EMPTY) {
             // Every commit wakes the relay. This limits its queries while commits bring no messages.
-            Thread.sleep(Math.min(repeats * 5, LONGEST_IDLE_PAUSE_MILLIS));
+            Thread.sleep(Math.min(repeats * 5L, LONGEST_IDLE_PAUSE_MILLIS));
             var unused = wakeUps.tryAcquire(interval, TimeUnit.MILLISECONDS);
         } else if (round != Round.PROGRESS && !stopping) {
             Thread.sleep(round == Round.BUSY ? Math.min(interval, (repeats + 1) * BUSY_PAUSE.toMillis()) : interval);

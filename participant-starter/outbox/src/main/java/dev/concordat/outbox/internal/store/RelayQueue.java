@@ -44,17 +44,18 @@ public final class RelayQueue {
 
     /** Returns the oldest messages, except for the lanes that wait for a retry. */
     public List<Message> next(int limit) {
+        // Not correlated: with statistics from an empty table, PostgreSQL would scan the table once per row.
         String sql = """
                 select message_id, destination, message_key, lane,
                        case when size <= %3$d then metadata end, case when size <= %3$d then payload end, id, attempts, size
-                  from %1$s o
+                  from %1$s
                  where participant = ? and channel = ? and held_by is null
-                   and not exists (select 1 from %1$s f where f.lane = o.lane and f.retry_at > %2$s
-                                      and f.participant = o.participant and f.channel = o.channel)
+                   and lane not in (select lane from %1$s where retry_at > %2$s and participant = ? and channel = ?)
                  order by id limit ?""".formatted(table.name(), table.dialect().now, INLINE_BYTES);
         List<Message> messages = new ArrayList<>();
         long largeBytes = 0;
-        for (Row row : jdbc.query(sql, (result, number) -> row(result), table.owner(), channel, limit)) {
+        for (Row row : jdbc.query(
+                sql, (result, number) -> row(result), table.owner(), channel, table.owner(), channel, limit)) {
             Message message = row.message();
             if (message == null) {
                 if (largeBytes > MAX_LARGE_BYTES) {
