@@ -126,10 +126,10 @@ class ConversationEdgesIT {
     private static volatile Runnable pause = () -> {};
 
     /** Returns whether a thread is waiting for its turn in a held transaction. */
-    private static boolean somebodyWaits() {
+    private static boolean aCallWaits() {
         return Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)
-                .anyMatch(frame -> frame.getClassName().endsWith(".HeldTransaction")
+                .anyMatch(frame -> frame.getClassName().endsWith(".HeldTurns")
                         && frame.getMethodName().equals("await"));
     }
 
@@ -340,7 +340,7 @@ class ConversationEdgesIT {
         CountDownLatch written = new CountDownLatch(1);
         pause = () -> {
             inside.countDown();
-            Awaitility.await().until(() -> written.getCount() == 0 || somebodyWaits());
+            Awaitility.await().until(() -> written.getCount() == 0 || aCallWaits());
         };
         Throwable aborted = catchThrowable(() -> conversation(() -> {
             bank.bean(Notes.class).write("first");
@@ -370,7 +370,7 @@ class ConversationEdgesIT {
         CountDownLatch written = new CountDownLatch(1);
         pause = () -> {
             inside.countDown();
-            Awaitility.await().until(() -> written.getCount() == 0 || somebodyWaits());
+            Awaitility.await().until(() -> written.getCount() == 0 || aCallWaits());
         };
         Throwable aborted = catchThrowable(() -> conversation(() -> {
             bank.bean(Notes.class).write("first");
@@ -615,7 +615,7 @@ class ConversationEdgesIT {
 
     @Test
     void waitingCallStartsANewTransactionWhenTheFirstCallFails() throws Exception {
-        pause = () -> Awaitility.await().until(ConversationEdgesIT::somebodyWaits);
+        pause = () -> Awaitility.await().until(ConversationEdgesIT::aCallWaits);
         CompletableFuture<HttpResponse<String>> first =
                 http.sendAsync(request("/slowly-then-fail/a", "1", Duration.ofSeconds(20)), BodyHandlers.ofString());
         await().until(() -> sessions().size() == 1);

@@ -5,17 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.internal.threads.BranchScopeAccessor;
 import io.micrometer.context.ContextRegistry;
 import java.io.IOException;
-import java.net.URISyntaxException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.stream.Stream;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.context.runner.WebApplicationContextRunner;
+import org.springframework.core.io.Resource;
+import org.springframework.core.io.support.PathMatchingResourcePatternResolver;
 import org.springframework.util.ClassUtils;
 
 /** Tests that nothing calls the starter with {@code concordat.enabled=false}. */
@@ -40,18 +40,25 @@ class DisabledTest {
     }
 
     @Test
-    void noLibraryLoadsTheStarterAsAService() throws IOException, URISyntaxException {
-        Path classes = Path.of(NoDatabaseFilter.class
+    void noLibraryLoadsTheStarterAsAService() throws IOException {
+        String core = NoDatabaseFilter.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()
-                .toURI());
+                .getPath();
 
-        try (Stream<Path> files = Files.walk(classes.resolve("META-INF"))) {
-            assertThat(files.filter(Files::isRegularFile).map(classes::relativize))
-                    .noneMatch(file -> file.startsWith("META-INF/services")
-                            && !file.toString().contains("dev.concordat."));
+        Resource[] files = new PathMatchingResourcePatternResolver().getResources("classpath*:META-INF/s*/**");
+
+        List<String> ours = new ArrayList<>();
+        for (Resource file : files) {
+            String url = file.getURL().toString();
+            if (url.contains(core) && file.isReadable()) {
+                ours.add(url.substring(url.lastIndexOf("META-INF/")));
+            }
         }
+        assertThat(ours)
+                .isNotEmpty()
+                .noneMatch(file -> file.startsWith("META-INF/services/") && !file.contains("dev.concordat."));
     }
 
     @Test

@@ -24,6 +24,7 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionHeader;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.discovery.ServiceEntry;
+import dev.concordat.protocol.internal.settings.SettingsCheck;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.context.ApplicationContext;
+import org.springframework.mock.env.MockEnvironment;
 import org.springframework.mock.web.MockFilterChain;
 import org.springframework.mock.web.MockHttpServletRequest;
 import org.springframework.mock.web.MockHttpServletResponse;
@@ -149,6 +151,19 @@ class SeveralClustersTest {
             recovery(context, "b").run();
             assertThat(inquiries(b)).isEmpty();
         });
+    }
+
+    @Test
+    void misspeltFieldOfAClusterIsReported() {
+        MockEnvironment environment = new MockEnvironment()
+                .withProperty("concordat.coordinator.clusters.b.urls[0]", b.url())
+                .withProperty("concordat.coordinator.clusters.b.token-file", "token")
+                .withProperty("concordat.coordinator.clusters.b.drain", "true");
+
+        assertThat(SettingsCheck.run(environment, "", name -> false, false))
+                .singleElement()
+                .asString()
+                .contains("clusters.b.drain", "draining");
     }
 
     @Test

@@ -20,12 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs an initiator in a JVM that has only Spring MVC, RestClient, the starter and their dependencies. */
 class NoDatabaseIT {
 
-    private static final Pattern JARS = Pattern.compile("(concordat-(protocol|db-migrations|spring-boot-starter)"
-            + "|spring-(core|beans|context|aop|expression|web|webmvc|jdbc|tx)"
-            + "|spring-boot(-(autoconfigure|jdbc|sql|transaction|persistence|webmvc|servlet|web-server|tomcat|restclient"
-            + "|http-client|http-converter|jackson))?|tomcat-embed-core|HikariCP|jackson-(core|databind|annotations)"
-            + "|micrometer-(observation|commons)|logback-(core|classic)|slf4j-api|commons-logging"
-            + "|jakarta.annotation-api|jspecify)-\\d.*\\.jar");
+    private static final Pattern JARS =
+            Pattern.compile("(concordat-(protocol|db-migrations|participant-core|spring-boot-starter)"
+                    + "|spring-(core|beans|context|aop|expression|web|webmvc|jdbc|tx)"
+                    + "|spring-boot(-(autoconfigure|jdbc|sql|transaction|persistence|webmvc|servlet|web-server|tomcat|restclient"
+                    + "|http-client|http-converter|jackson))?|tomcat-embed-core|HikariCP|jackson-(core|databind|annotations)"
+                    + "|micrometer-(observation|commons)|logback-(core|classic)|slf4j-api|commons-logging"
+                    + "|jakarta.annotation-api|jspecify)-\\d.*\\.jar");
 
     private static String classPath() {
         return Arrays.stream(System.getProperty("java.class.path").split(File.pathSeparator))

@@ -1,9 +1,13 @@
 package dev.concordat.protocol.internal.settings;
 
 import dev.concordat.protocol.internal.TypedText;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
 
 /**
  * A configuration property, as Spring's configuration metadata describes it.
@@ -47,6 +51,27 @@ record Setting(String name, String type, @Nullable String defaultValue) {
 
     boolean isMap() {
         return type.startsWith("java.util.Map");
+    }
+
+    /** Returns the fields of a map's values; empty unless they are records. */
+    List<String> entryFields() {
+        if (!isMap()) {
+            return List.of();
+        }
+        String value = type.substring(type.indexOf(',') + 1).replace(">", "").strip();
+        ClassLoader loader = Setting.class.getClassLoader();
+        RecordComponent[] fields = ClassUtils.isPresent(value, loader)
+                ? ClassUtils.resolveClassName(value, loader).getRecordComponents()
+                : null;
+        return fields == null
+                ? List.of()
+                : Stream.of(fields).map(RecordComponent::getName).toList();
+    }
+
+    /** Whether the {@linkplain #letters letters} after this map's name can be an entry, or a field of an entry. */
+    boolean isEntry(String rest) {
+        List<String> fields = entryFields();
+        return fields.isEmpty() || fields.stream().anyMatch(field -> rest.matches(".+" + letters(field) + "[0-9]*"));
     }
 
     boolean isDuration() {

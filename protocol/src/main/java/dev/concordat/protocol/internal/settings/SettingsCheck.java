@@ -117,7 +117,7 @@ public final class SettingsCheck {
         if (rest.isEmpty()) {
             return entry.binds().test(setting.name());
         }
-        return setting.isMap()
+        return (setting.isMap() && setting.isEntry(rest))
                 || (setting.isList()
                         && INDEX.matcher(rest).matches()
                         && entry.binds().test(setting.name() + "[" + rest + "]"));
@@ -213,6 +213,9 @@ public final class SettingsCheck {
         String meant = "Did you mean " + nearest.name();
         if (entry.environment()) {
             meant += " (" + nearest.variable() + ")";
+        }
+        if (!nearest.entryFields().isEmpty()) {
+            return meant + ", whose entries have the fields " + String.join(", ", nearest.entryFields());
         }
         if (nearest.isPrefixOf(entry.key())
                 && depth(entry.key()) > depth(nearest.name())
