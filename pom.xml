@@ -328,7 +328,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-options,-requires-automatic,-path</arg>
               <!-- Detects errors that would fail Javadoc, such as broken links and unknown parameters. -->
               <arg>-Xdoclint:all,-missing</arg>
               <arg>-Xdoclint/package:-dev.concordat.coordinator.log.wire</arg>

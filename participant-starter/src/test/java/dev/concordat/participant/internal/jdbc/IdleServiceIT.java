@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.verification.support.Database;
-import dev.concordat.verification.support.PostgresServer;
+import dev.concordat.verification.support.LocalPostgres;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -22,9 +22,15 @@ class IdleServiceIT {
     /** One check of the prepared transactions, and one validation of a pooled connection. */
     private static final int MOST = 2;
 
+    /** The server is not shared, because a service checks more often while anything is prepared on it. */
     @Test
     void idleServiceSendsAlmostNoQueries() {
-        Database direct = PostgresServer.shared().createDatabase();
+        try (LocalPostgres server = LocalPostgres.start()) {
+            assertIdle(server.createDatabase());
+        }
+    }
+
+    private static void assertIdle(Database direct) {
         int port = URI.create(direct.url().substring("jdbc:".length())).getPort();
         try (CountingProxy wire = new CountingProxy(port);
                 StubCoordinator coordinator = new StubCoordinator();
