@@ -1,11 +1,12 @@
 # Build the jar first: mvn -Dmaven.test.skip package
 FROM eclipse-temurin:25-jre
-RUN useradd --system --uid 10001 --create-home concordat && mkdir -p /opt/transfer/transfer-data && chown -R concordat /opt/transfer
+RUN useradd --system --uid 10001 --create-home concordat && mkdir /opt/transfer && chown concordat /opt/transfer
 USER concordat
 WORKDIR /opt/transfer
 # A training run during the image build, without a database, creates an AOT cache that halves the startup time.
 RUN --mount=type=bind,source=target/concordat-sample-transfer.jar,target=/tmp/transfer.jar \
     java -Djarmode=tools -jar /tmp/transfer.jar extract --destination . \
+ && mkdir transfer-data \
  && java -XX:AOTCacheOutput=transfer.aot -Xlog:aot=off -Dspring.context.exit=onRefresh -jar transfer.jar \
          --spring.flyway.enabled=false --spring.data.jdbc.dialect=postgresql --logging.level.root=off \
          --spring.datasource.url=jdbc:postgresql://127.0.0.1:1/none
