@@ -1,28 +1,25 @@
 package dev.concordat.verification.resources;
 
-import java.util.function.Predicate;
+import dev.concordat.verification.site.Deployment;
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import dev.concordat.verification.support.Database;
 import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
-import dev.concordat.verification.site.Deployment;
-import dev.concordat.verification.site.Site;
-import org.springframework.boot.WebApplicationType;
-import org.springframework.boot.builder.SpringApplicationBuilder;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
-import org.springframework.boot.context.annotation.ImportCandidates;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
-import org.springframework.boot.SpringBootConfiguration;
+import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.annotation.ImportCandidates;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** Starts small applications in this JVM, without the bookshop's other libraries. */
 public final class Applications {
@@ -49,43 +46,48 @@ public final class Applications {
     }
 
     /** Returns the auto-configurations that are neither always used nor selected. */
-static String excluded(Predicate<String> selected) {
- return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
-   .filter(name -> !name.matches(USED) && !selected.test(name)).collect(Collectors.joining(","));
-}
+    static String excluded(Predicate<String> selected) {
+        return ImportCandidates.load(AutoConfiguration.class, null).getCandidates().stream()
+                .filter(name -> !name.matches(USED) && !selected.test(name))
+                .collect(Collectors.joining(","));
+    }
 
-public static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
+    public static ConfigurableApplicationContext start(Map<String, String> settings, Class<?>... beans) {
         return new SpringApplicationBuilder(Base.class)
                 .sources(beans)
                 .run(Deployment.arguments(settings).toArray(String[]::new));
     }
 
     /** Returns the body of a GET at the shared coordinator. */
-static String get(String path) {
- try (InputStream body = Site.shared().coordinator().resolve(path).toURL().openStream()) {
-  return new String(body.readAllBytes(), StandardCharsets.UTF_8);
- } catch (IOException e) {
-  throw new UncheckedIOException(e);
- }
-}
+    static String get(String path) {
+        try (InputStream body =
+                Site.shared().coordinator().resolve(path).toURL().openStream()) {
+            return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
-/** Runs a command of the coordinator's jar against the shared coordinator, and returns its output on one line. */
-static String command(String... arguments) throws IOException {
- return command(Site.shared().coordinator(), Map.of(), arguments);
-}
+    /** Runs a command of the coordinator's jar against the shared coordinator, and returns its output on one line. */
+    static String command(String... arguments) throws IOException {
+        return command(Site.shared().coordinator(), Map.of(), arguments);
+    }
 
-static String command(URI coordinator, Map<String, String> environment, String... arguments) throws IOException {
- List<String> line = new ArrayList<>(List.of(ProcessHandle.current().info().command().orElseThrow(), "-XX:TieredStopAtLevel=1", "-jar",
-   Site.coordinator("command", List.of(), coordinator).jar().toString()));
- line.addAll(List.of(arguments));
- line.add("--coordinator=" + coordinator);
- ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
- builder.environment().putAll(environment);
- try (InputStream output = builder.start().getInputStream()) {
-  return new String(output.readAllBytes(), StandardCharsets.UTF_8).replaceAll("\\s+", " ");
- }
-}
+    static String command(URI coordinator, Map<String, String> environment, String... arguments) throws IOException {
+        List<String> line = new ArrayList<>(List.of(
+                ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                Site.coordinator("command", List.of(), coordinator).jar().toString()));
+        line.addAll(List.of(arguments));
+        line.add("--coordinator=" + coordinator);
+        ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        try (InputStream output = builder.start().getInputStream()) {
+            return new String(output.readAllBytes(), StandardCharsets.UTF_8).replaceAll("\\s+", " ");
+        }
+    }
 
-@EnableAutoConfiguration
-static class Base {}
+    @EnableAutoConfiguration
+    static class Base {}
 }

@@ -1,25 +1,23 @@
 package dev.concordat.verification.resources;
 
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.concordat.verification.support.Database;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
-import dev.concordat.protocol.TransactionId;
-import java.util.List;
-import dev.concordat.protocol.AbortResult;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.concordat.protocol.BranchId;
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.participant.BranchAnswer;
 import dev.concordat.participant.BranchResource;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.InDoubtBranch;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Test;
 import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.web.client.RestClient;
-import org.springframework.http.MediaType;
-import java.security.SecureRandom;
 
 /** Tests applications that were written against the deprecated {@link BranchResource}. */
 @SuppressWarnings("deprecation")
@@ -31,8 +29,8 @@ class DeprecatedResourceIT {
     static class OwnResource implements BranchResource {
 
         private final List<Order> orders = new CopyOnWriteArrayList<>();
-        private final BranchKey key =
-                new BranchKey(TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
+        private final BranchKey key = new BranchKey(
+                TransactionId.of(System.currentTimeMillis(), new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
 
         @Override
         public BranchAnswer carryOut(Order order, BranchKey branch) {
@@ -48,7 +46,8 @@ class DeprecatedResourceIT {
 
     @Test
     void ownBeanIsRecoveredAndReceivesOrders() {
-        try (ConfigurableApplicationContext service = Applications.start(Applications.settings("own-resource", DATABASE), OwnResource.class)) {
+        try (ConfigurableApplicationContext service =
+                Applications.start(Applications.settings("own-resource", DATABASE), OwnResource.class)) {
             OwnResource resource = (OwnResource) service.getBean(BranchResource.class);
 
             await().atMost(Duration.ofSeconds(30)).until(() -> resource.orders.contains(Order.ABORT));
@@ -57,7 +56,8 @@ class DeprecatedResourceIT {
 
     @Test
     void injectedBeanReachesTheDatabase() {
-        try (ConfigurableApplicationContext service = Applications.start(Applications.settings("injected-resource", DATABASE))) {
+        try (ConfigurableApplicationContext service =
+                Applications.start(Applications.settings("injected-resource", DATABASE))) {
             BranchAnswer answer = service.getBean(BranchResource.class).carryOut(Order.ABORT, new OwnResource().key);
 
             assertThat(answer.result()).isEqualTo(AbortResult.DONE);

@@ -1,18 +1,19 @@
 package dev.concordat.verification.resources;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import java.util.function.Consumer;
-import java.time.Duration;
-import java.nio.file.Path;
-import org.springframework.context.annotation.Bean;
+
 import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.spi.RollbackOutcome;
-import dev.concordat.participant.spi.Enlister;
-import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.RollbackOutcome;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Consumer;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /**
@@ -57,9 +58,9 @@ class DoomedService {
             seats.reserveSeat(item, 1);
         };
         Consumer<String> aborting = item -> assertThatThrownBy(() -> global.execute(transaction -> {
-                    work.accept(item);
-                    throw new IllegalStateException("planned");
-                }));
+            work.accept(item);
+            throw new IllegalStateException("planned");
+        }));
         return arguments -> {
             if (!Boolean.getBoolean(Seats.HANGS)) {
                 return;

@@ -1,23 +1,21 @@
 package dev.concordat.verification.resources;
 
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.io.IOException;
-import java.util.stream.Stream;
 import java.time.Duration;
-import dev.concordat.participant.spi.RollbackOutcome;
-import dev.concordat.participant.spi.PreparedBranch;
-import dev.concordat.participant.spi.CommitOutcome;
-import dev.concordat.participant.spi.Enlistment;
-import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.spi.ParticipantResource;
-import dev.concordat.participant.spi.VoteOutcome;
-import dev.concordat.participant.spi.Enlister;
-import java.nio.file.FileAlreadyExistsException;
-import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.TransactionId;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A store of texts in a directory, written against the public SPI alone. A branch has a work file and later an outcome file. Each is
@@ -90,7 +88,8 @@ class FileResource implements ParticipantResource {
                 .filter(branch -> hasWork(branch) && !Files.exists(file(branch, OUTCOME)))
                 .map(branch -> new PreparedBranch(
                         branch,
-                        Duration.ofMillis(System.currentTimeMillis() - file(branch, WORK).toFile().lastModified()),
+                        Duration.ofMillis(System.currentTimeMillis()
+                                - file(branch, WORK).toFile().lastModified()),
                         Duration.parse(read(file(branch, WORK)).replaceFirst(" .*", ""))))
                 .toList();
     }

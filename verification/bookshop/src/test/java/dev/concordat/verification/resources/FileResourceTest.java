@@ -1,11 +1,11 @@
 package dev.concordat.verification.resources;
 
-import java.util.Optional;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Collections;
-import java.nio.file.Path;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.test.spi.ParticipantResourceContract;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Optional;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the SPI's contract against a resource that uses nothing but the SPI. */
 class FileResourceTest extends ParticipantResourceContract<FileResource> {
@@ -25,6 +25,7 @@ class FileResourceTest extends ParticipantResourceContract<FileResource> {
 
     @Override
     protected int timesCommitted(String item) {
-        return Collections.frequency(instance((resource, operation) -> Optional.empty()).texts(), item);
+        return Collections.frequency(
+                instance((resource, operation) -> Optional.empty()).texts(), item);
     }
 }

@@ -1,12 +1,13 @@
 package dev.concordat.verification.resources;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.verification.site.Site;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
-import java.util.Map;
-import org.junit.jupiter.api.Tag;
-import dev.concordat.verification.site.Site;
 
 /** Runs the TCC cases under the JPA transaction manager, on connections with auto-commit off. */
 @Tag("long")
@@ -16,11 +17,15 @@ class JpaTccIT extends TccCases {
         super(
                 Site.shared().createDatabase("jpa_tcc"),
                 "jpa-seats",
-                Map.of("spring.autoconfigure.exclude", Applications.excluded(name -> name.contains("HibernateJpa") || name.contains(".jdbc.auto")), "spring.datasource.hikari.auto-commit", "false"));
-}
+                Map.of(
+                        "spring.autoconfigure.exclude",
+                        Applications.excluded(name -> name.contains("HibernateJpa") || name.contains(".jdbc.auto")),
+                        "spring.datasource.hikari.auto-commit",
+                        "false"));
+    }
 
-@Test
-void usesTheJpaManager() {
- assertThat(service.getBean(PlatformTransactionManager.class)).isInstanceOf(JpaTransactionManager.class);
-}
+    @Test
+    void usesTheJpaManager() {
+        assertThat(service.getBean(PlatformTransactionManager.class)).isInstanceOf(JpaTransactionManager.class);
+    }
 }

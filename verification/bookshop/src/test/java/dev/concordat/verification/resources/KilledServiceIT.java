@@ -1,26 +1,26 @@
 package dev.concordat.verification.resources;
 
-import org.junit.jupiter.api.Tag;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.concordat.verification.support.JavaProcess;
-import java.net.URI;
-import dev.concordat.verification.support.ProcessLeash;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import dev.concordat.verification.support.Ports;
-import java.io.IOException;
-import java.util.Map;
-import java.nio.file.Files;
-import java.util.List;
-import dev.concordat.verification.support.Database;
-import org.junit.jupiter.api.Test;
-import dev.concordat.verification.site.Site;
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.verification.site.ServiceJar;
 import dev.concordat.verification.site.ServiceProcess;
-import org.springframework.context.ConfigurableApplicationContext;
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.JavaProcess;
+import dev.concordat.verification.support.Ports;
+import dev.concordat.verification.support.ProcessLeash;
+import java.io.IOException;
 import java.net.HttpURLConnection;
-import java.io.FileNotFoundException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** Kills a service in the middle of phase two, and recovers it at another instance after the coordinators' retention has passed. */
 @Tag("long")
@@ -47,20 +47,29 @@ class KilledServiceIT {
             settings.put("files", files.toString());
             killWhenStuck(settings, leash);
 
-            String aborted = Site.query(database, "select transaction_id from concordat_tcc where arguments like '%doomed abort%'").getFirst();
+            String aborted = Site.query(
+                            database, "select transaction_id from concordat_tcc where arguments like '%doomed abort%'")
+                    .getFirst();
             await().atMost(ServiceProcess.LIMIT).until(() -> isForgotten(coordinator, aborted));
             assertThat(audit(coordinator))
-                    .contains("open TCC branch of 'reserve-seat'", "open TCC branch of 'charge'", "in-doubt-undelivered", "in-doubt-forgotten")
+                    .contains(
+                            "open TCC branch of 'reserve-seat'",
+                            "open TCC branch of 'charge'",
+                            "in-doubt-undelivered",
+                            "in-doubt-forgotten")
                     .doesNotContain("prepared-branch-lost");
 
             try (ConfigurableApplicationContext other = Applications.start(settings, DoomedService.class)) {
                 FileResource resource = other.getBean(FileResource.class);
-                await().atMost(ServiceProcess.LIMIT).until(() -> resource.inDoubt().isEmpty() && openBranches().isEmpty());
+                await().atMost(ServiceProcess.LIMIT)
+                        .until(() ->
+                                resource.inDoubt().isEmpty() && openBranches().isEmpty());
 
                 assertThat(resource.texts()).containsExactly("doomed commit");
                 assertThat(effects("doomed commit")).containsExactly("confirm 1", "try 1", "write");
                 assertThat(effects("doomed abort")).containsExactly("cancel 1 R1 1970-01-01T00:00:00Z", "try 1");
-                assertThat(effects("doomed undecided")).containsExactly("cancel 1 R1 1970-01-01T00:00:00Z", "try 1", "void null");
+                assertThat(effects("doomed undecided"))
+                        .containsExactly("cancel 1 R1 1970-01-01T00:00:00Z", "try 1", "void null");
             }
         }
     }
@@ -85,17 +94,23 @@ class KilledServiceIT {
         Path jar = ServiceJar.of(DoomedService.class, ServiceJar.classPath(), directory);
         JavaProcess service = ServiceProcess.start(
                 "doomed", jar, List.of("-D" + Seats.HANGS + "=true"), settings, URI.create("none:doomed"), leash);
-        String stuck = "select pid from pg_stat_activity where datname = current_database() and state = 'idle in transaction'"
-                + " and query like 'insert into effect%' and state_change < now() - interval '200 milliseconds'";
+        String stuck =
+                "select pid from pg_stat_activity where datname = current_database() and state = 'idle in transaction'"
+                        + " and query like 'insert into effect%' and state_change < now() - interval '200 milliseconds'";
         await().atMost(ServiceProcess.LIMIT)
                 .failFast("the service exited; see " + service.log(), () -> !service.isAlive())
                 .until(() -> Site.query(database, stuck).size() >= 3
-                        && !Site.query(database, "select 1 from concordat_tcc where state = 'trying'").isEmpty());
+                        && !Site.query(database, "select 1 from concordat_tcc where state = 'trying'")
+                                .isEmpty());
         service.kill();
     }
 
     private static boolean isForgotten(JavaProcess coordinator, String transaction) throws IOException {
-        HttpURLConnection request = (HttpURLConnection) coordinator.url().resolve("/v1/transactions/" + transaction).toURL().openConnection();
+        HttpURLConnection request = (HttpURLConnection) coordinator
+                .url()
+                .resolve("/v1/transactions/" + transaction)
+                .toURL()
+                .openConnection();
         try {
             return request.getResponseCode() == HttpURLConnection.HTTP_GONE;
         } finally {
@@ -105,7 +120,12 @@ class KilledServiceIT {
 
     private String audit(JavaProcess coordinator) throws IOException {
         return Applications.command(
-                coordinator.url(), Map.of("PGPASSWORD", database.password()), "audit", "--json", "--database=" + database.url(), "--user=" + database.user());
+                coordinator.url(),
+                Map.of("PGPASSWORD", database.password()),
+                "audit",
+                "--json",
+                "--database=" + database.url(),
+                "--user=" + database.user());
     }
 
     private List<String> openBranches() {

@@ -1,7 +1,7 @@
 package dev.concordat.verification.resources;
 
-import java.util.Map;
 import dev.concordat.verification.support.MySqlServer;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 
 /** Runs the TCC cases on MariaDB, or on the MySQL server that the test support is configured with. */

@@ -1,25 +1,24 @@
 package dev.concordat.verification.resources;
 
-import dev.concordat.verification.support.MySqlDriver;
-import org.junit.jupiter.api.AfterAll;
-import dev.concordat.protocol.TransactionId;
-import java.util.Collections;
-import dev.concordat.protocol.BranchId;
-import java.util.ArrayList;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import dev.concordat.verification.support.Database;
-import dev.concordat.participant.spi.ParticipantResource;
-import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.spi.ParticipantResourceContract;
 import dev.concordat.verification.site.Site;
-import org.springframework.context.ConfigurableApplicationContext;
-import dev.concordat.participant.internal.resource.ResourceRegistry;
-import org.junit.jupiter.api.Nested;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlDriver;
 import dev.concordat.verification.support.MySqlServer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -28,7 +27,8 @@ import org.springframework.transaction.support.TransactionTemplate;
 class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantResource> {
 
     private static final Database DATABASE = MySqlServer.shared().createDatabase();
-    private static final BranchKey UNTAGGED = new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
+    private static final BranchKey UNTAGGED =
+            new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1"));
     private static final List<ConfigurableApplicationContext> INSTANCES = new ArrayList<>();
 
     private int calls;
@@ -51,15 +51,19 @@ class MySqlResourceContractIT extends ParticipantResourceContract<ParticipantRes
 
     @Override
     protected ParticipantResource instance(Enlister enlister) {
-        return INSTANCES.get(++calls % 2).getBean(ResourceRegistry.class).of(UNTAGGED).orElseThrow();
+        return INSTANCES
+                .get(++calls % 2)
+                .getBean(ResourceRegistry.class)
+                .of(UNTAGGED)
+                .orElseThrow();
     }
 
     /** The DataSource enlists by itself, so the work goes to the instance that was returned last. */
     @Override
     protected void work(ParticipantResource resource, String item) {
         ConfigurableApplicationContext context = INSTANCES.get(calls % 2);
-        context.getBean(TransactionTemplate.class)
-                .executeWithoutResult(status -> context.getBean(JdbcTemplate.class).update("insert into item values (?)", item));
+        context.getBean(TransactionTemplate.class).executeWithoutResult(status -> context.getBean(JdbcTemplate.class)
+                .update("insert into item values (?)", item));
     }
 
     @Override

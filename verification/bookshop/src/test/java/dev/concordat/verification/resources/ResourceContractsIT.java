@@ -1,22 +1,22 @@
 package dev.concordat.verification.resources;
 
-import org.junit.jupiter.api.AfterAll;
-import dev.concordat.protocol.TransactionId;
-import java.util.Collections;
-import dev.concordat.protocol.BranchId;
-import java.util.ArrayList;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.List;
-import dev.concordat.verification.support.Database;
-import dev.concordat.participant.spi.ParticipantResource;
-import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.test.spi.ParticipantResourceContract;
 import dev.concordat.verification.site.Site;
-import org.springframework.context.ConfigurableApplicationContext;
-import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.verification.support.Database;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
+import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs the SPI's contract against the starter's own resources on PostgreSQL, alternating between two instances. */
 class ResourceContractsIT {
@@ -47,13 +47,18 @@ class ResourceContractsIT {
         private int calls;
 
         OwnResource(String branch, String effect) {
-            this.sample = new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId(branch));
+            this.sample =
+                    new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId(branch));
             this.effect = effect;
         }
 
         @Override
         protected ParticipantResource instance(Enlister enlister) {
-            return INSTANCES.get(++calls % 2).getBean(ResourceRegistry.class).of(sample).orElseThrow();
+            return INSTANCES
+                    .get(++calls % 2)
+                    .getBean(ResourceRegistry.class)
+                    .of(sample)
+                    .orElseThrow();
         }
 
         Seats seats() {
@@ -62,7 +67,8 @@ class ResourceContractsIT {
 
         @Override
         protected int timesCommitted(String item) {
-            return Collections.frequency(Site.query(DATABASE, "select item from effect where text = '" + effect + "'"), item);
+            return Collections.frequency(
+                    Site.query(DATABASE, "select item from effect where text = '" + effect + "'"), item);
         }
     }
 

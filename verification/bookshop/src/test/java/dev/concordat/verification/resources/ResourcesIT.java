@@ -1,35 +1,36 @@
 package dev.concordat.verification.resources;
 
-import dev.concordat.participant.GlobalTransactionContext;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.GlobalTransactionAbortedException;
+import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionTemplate;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.OutcomeListener;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.site.Site;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.Optional;
-import java.util.List;
-import java.util.Map;
-import org.springframework.context.annotation.Bean;
-import org.junit.jupiter.api.AfterAll;
-import java.time.Duration;
-import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.GlobalTransactionAbortedException;
-import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.spi.OutcomeListener;
-import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.spi.Enlister;
-import dev.concordat.verification.site.Site;
-import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.beans.factory.annotation.Value;
-import dev.concordat.participant.internal.resource.ResourceRouter;
-import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.TransactionId;
-import dev.concordat.protocol.CommitResult;
-import dev.concordat.protocol.AbortResult;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 
 /** Tests a service whose only resource is written against the SPI, with a real coordinator. */
 class ResourcesIT {
@@ -40,7 +41,7 @@ class ResourcesIT {
     private static ConfigurableApplicationContext service;
 
     private static FileResource files;
-private static GlobalTransactionTemplate global;
+    private static GlobalTransactionTemplate global;
 
     static class Beans {
 
@@ -62,11 +63,11 @@ private static GlobalTransactionTemplate global;
         Map<String, String> settings = Applications.settings("only-files", null);
         settings.put("files", directory.toString());
         service = Applications.start(settings, Beans.class);
-files = service.getBean(FileResource.class);
-global = service.getBean(GlobalTransactionTemplate.class);
-}
+        files = service.getBean(FileResource.class);
+        global = service.getBean(GlobalTransactionTemplate.class);
+    }
 
-@AfterAll
+    @AfterAll
     static void stop() {
         service.close();
     }
@@ -78,7 +79,8 @@ global = service.getBean(GlobalTransactionTemplate.class);
             return GlobalTransactionContext.current().orElseThrow().id();
         });
 
-        await().atMost(Duration.ofSeconds(30)).until(() -> Site.shared().status(id.value()), Optional.of("committed")::equals);
+        await().atMost(Duration.ofSeconds(30))
+                .until(() -> Site.shared().status(id.value()), Optional.of("committed")::equals);
         assertThat(files.texts()).containsOnlyOnce("committed");
         assertThat(service.getBean(Beans.class).outcomes).contains(id + "/1.0files true");
     }
@@ -98,7 +100,10 @@ global = service.getBean(GlobalTransactionTemplate.class);
     @Test
     void abortsIfAnEnlistmentEndsWithoutAResult() {
         assertThatThrownBy(() -> global.execute(transaction -> {
-                    service.getBean(Enlister.class).enlist(files, "add").orElseThrow().close();
+                    service.getBean(Enlister.class)
+                            .enlist(files, "add")
+                            .orElseThrow()
+                            .close();
                     return "swallowed";
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
@@ -125,10 +130,12 @@ global = service.getBean(GlobalTransactionTemplate.class);
     @Test
     void retriesTheOrdersOfAResourceThatThisInstanceLacks() {
         ResourceRouter router = service.getBean(ResourceRouter.class);
-        BranchKey branch = new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1.0redis"));
+        BranchKey branch =
+                new BranchKey(TransactionId.of(0, new byte[TransactionId.RANDOM_BYTES]), new BranchId("1.0redis"));
 
         assertThat(router.carryOut(Order.COMMIT, branch).result()).isEqualTo(CommitResult.RETRY);
         assertThat(router.carryOut(Order.ABORT, branch).result()).isEqualTo(AbortResult.RETRY);
-        assertThatThrownBy(() -> router.carryOut(Order.PREPARE, branch)).hasMessageContaining("no resource named 'redis'");
+        assertThatThrownBy(() -> router.carryOut(Order.PREPARE, branch))
+                .hasMessageContaining("no resource named 'redis'");
     }
 }

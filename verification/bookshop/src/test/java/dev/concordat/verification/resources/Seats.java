@@ -1,23 +1,23 @@
 package dev.concordat.verification.resources;
 
-import java.util.Objects;
-import java.sql.SQLException;
-import java.sql.PreparedStatement;
-import java.sql.Connection;
-import java.util.concurrent.Semaphore;
-import java.io.IOException;
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import java.time.Duration;
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.participant.tcc.TccContext;
+import java.io.IOException;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.dao.DataAccessException;
 
 /** TCC methods that log each of their effects as a row. A row in {@code fault} makes the effect of that text fail. */
 class Seats {
@@ -27,9 +27,9 @@ class Seats {
     };
 
     /** System property: handlers and external tries of items that begin with "doomed" never return. */
-static final String HANGS = "seats.hang";
+    static final String HANGS = "seats.hang";
 
-private final JdbcTemplate jdbc;
+    private final JdbcTemplate jdbc;
     private final List<String> outside = new CopyOnWriteArrayList<>();
 
     record Reservation(String code, Instant at) {}
@@ -114,23 +114,23 @@ private final JdbcTemplate jdbc;
     }
 
     @TccBranch(name = "second-connection", cancel = "undo")
-public void writeOnAnotherConnection(String item) throws SQLException {
- try (Connection other = Objects.requireNonNull(jdbc.getDataSource()).getConnection();
-   PreparedStatement insert = other.prepareStatement("insert into effect values (?, 'other')")) {
-  other.setAutoCommit(false);
-  insert.setString(1, item);
-  insert.executeUpdate();
-  other.commit();
- }
-}
+    public void writeOnAnotherConnection(String item) throws SQLException {
+        try (Connection other = Objects.requireNonNull(jdbc.getDataSource()).getConnection();
+                PreparedStatement insert = other.prepareStatement("insert into effect values (?, 'other')")) {
+            other.setAutoCommit(false);
+            insert.setString(1, item);
+            insert.executeUpdate();
+            other.commit();
+        }
+    }
 
-@TccBranch(name = "touch", cancel = "undo")
-public void touch(String item) {
- jdbc.update("update fault set text = text where text = ?", item);
-}
+    @TccBranch(name = "touch", cancel = "undo")
+    public void touch(String item) {
+        jdbc.update("update fault set text = text where text = ?", item);
+    }
 
-@Transactional
-public void write(String item) {
+    @Transactional
+    public void write(String item) {
         effect(item, "write");
     }
 
@@ -140,16 +140,17 @@ public void write(String item) {
     }
 
     /** Blocks until the process is killed. */
-static void hang() {
- new Semaphore(0).acquireUninterruptibly();
-}
+    static void hang() {
+        new Semaphore(0).acquireUninterruptibly();
+    }
 
-private void effect(String item, String text) {
+    private void effect(String item, String text) {
         jdbc.update("insert into effect values (?, ?)", item, text);
         if (Boolean.getBoolean(HANGS) && item.startsWith("doomed") && text.matches("(confirm|cancel|charge).*")) {
- hang();
-}
-if (!jdbc.queryForList("select 1 from fault where text = ?", item + " " + text).isEmpty()) {
+            hang();
+        }
+        if (!jdbc.queryForList("select 1 from fault where text = ?", item + " " + text)
+                .isEmpty()) {
             throw new IllegalStateException("planned fault in " + text);
         }
     }

@@ -1,48 +1,48 @@
 package dev.concordat.verification.resources;
 
-import org.springframework.transaction.TransactionException;
-import dev.concordat.participant.GlobalTransactionOptions;
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterAll;
-import java.time.Instant;
-import java.io.IOException;
-import org.junit.jupiter.api.BeforeEach;
-import dev.concordat.verification.support.Database;
-import org.junit.jupiter.api.Test;
-import java.util.UUID;
-import dev.concordat.protocol.TransactionId;
-import java.util.concurrent.Future;
-import java.util.List;
-import dev.concordat.protocol.ParticipantName;
-import java.util.concurrent.CompletableFuture;
-import java.util.Map;
-import java.time.Duration;
-import dev.concordat.protocol.BranchId;
-import org.springframework.dao.DataAccessException;
-import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.GlobalTransactionAbortedException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
+import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.verification.site.Site;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.junit.jupiter.api.TestInstance;
-import org.springframework.transaction.support.TransactionTemplate;
-import dev.concordat.participant.internal.resource.ResourceRouter;
-import dev.concordat.participant.internal.resource.ResourceRegistry;
-import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.tcc.TccRuntime;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
-import org.awaitility.core.ConditionFactory;
+import java.io.IOException;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.dao.DataAccessException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.transaction.TransactionException;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests TCC branches in a running service with a real coordinator. Each subclass supplies a database product. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -56,13 +56,14 @@ abstract class TccCases {
     String item = "";
 
     TccCases(Database database, String participant, Map<String, String> further) {
-        this.admin = new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
+        this.admin =
+                new JdbcTemplate(new DriverManagerDataSource(database.url(), database.user(), database.password()));
         Site.execute(database, Seats.SCHEMA);
         Map<String, String> settings = Applications.settings(participant, database);
         settings.put("concordat.recovery.interval", "100ms");
         settings.put("concordat.recovery.grace", "300ms");
         settings.putAll(further);
-this.service =  Applications.start(settings, Seats.class);
+        this.service = Applications.start(settings, Seats.class);
         this.seats = service.getBean(Seats.class);
         this.global = service.getBean(GlobalTransactionTemplate.class);
         service.getBean("concordatTccMeters", MeterBinder.class).bindTo(meters);
@@ -171,7 +172,8 @@ this.service =  Applications.start(settings, Seats.class);
     @Test
     void cancelWaitsForAnExternalTryThatIsRunning() throws Exception {
         BranchKey branch = newBranch();
-        Future<?> call = CompletableFuture.runAsync(() -> asCall(branch, () -> seats.charge(item, Duration.ofMillis(500))));
+        Future<?> call =
+                CompletableFuture.runAsync(() -> asCall(branch, () -> seats.charge(item, Duration.ofMillis(500))));
         soon().until(() -> seats.outside().contains(item + " charging"));
 
         soon().until(() -> order(Order.ABORT, branch).equals("done"));
@@ -196,7 +198,8 @@ this.service =  Applications.start(settings, Seats.class);
         BranchKey branch = newBranch();
         assertThat(order(Order.ABORT, branch)).isEqualTo("done");
 
-        assertThatThrownBy(() -> asCall(branch, () -> seats.charge(item, Duration.ZERO))).isInstanceOf(BranchRefusedException.class);
+        assertThatThrownBy(() -> asCall(branch, () -> seats.charge(item, Duration.ZERO)))
+                .isInstanceOf(BranchRefusedException.class);
         assertThat(effects()).isEmpty();
         assertThat(seats.outside()).noneMatch(effect -> effect.startsWith(item));
         assertThat(order(Order.COMMIT, branch)).isEqualTo("hazard");
@@ -209,12 +212,17 @@ this.service =  Applications.start(settings, Seats.class);
 
         TransactionId id = committing(() -> seats.reserveSeat(item, 3));
 
-        soon().untilAsserted(() -> assertThat(Applications.get("/v1/transactions/" + id)).contains(error));
-assertThat(Applications.command("status")).contains("reserve-seat", "planned fault");
-        assertThat(admin.queryForList("select last_error from concordat_tcc where transaction_id = ?", String.class, id.value()))
+        soon().untilAsserted(() ->
+                assertThat(Applications.get("/v1/transactions/" + id)).contains(error));
+        assertThat(Applications.command("status")).contains("reserve-seat", "planned fault");
+        assertThat(admin.queryForList(
+                        "select last_error from concordat_tcc where transaction_id = ?", String.class, id.value()))
                 .containsExactly(error);
         soon().until(() -> meters.get("concordat.tcc.failing").gauge().value() == 1);
-        assertThat(meters.get("concordat.tcc.handler.failures").tags("name", "reserve-seat", "handler", "confirm").counter().count())
+        assertThat(meters.get("concordat.tcc.handler.failures")
+                        .tags("name", "reserve-seat", "handler", "confirm")
+                        .counter()
+                        .count())
                 .isPositive();
         assertThat(effects()).containsExactly("try 3");
 
@@ -228,7 +236,8 @@ assertThat(Applications.command("status")).contains("reserve-seat", "planned fau
     void closedRecordHasAFenceRowAndIsPurgedAfterIt() {
         TransactionId id = committing(() -> seats.debit(item, List.of(new Seats.Reservation("R", Instant.EPOCH))));
         String of = " where transaction_id = '" + id + "'";
-        soon().untilAsserted(() -> assertThat(admin.queryForList("select kind from concordat_fence" + of, String.class)).containsExactly("work"));
+        soon().untilAsserted(() -> assertThat(admin.queryForList("select kind from concordat_fence" + of, String.class))
+                .containsExactly("work"));
         TccRuntime runtime = service.getBean(TccRuntime.class);
 
         runtime.purge(Duration.ZERO);
@@ -241,37 +250,41 @@ assertThat(Applications.command("status")).contains("reserve-seat", "planned fau
     }
 
     @Test
-void operatorResolvesARecordWhoseDecisionIsLost() {
- BranchKey branch = newBranch();
- asCall(branch, () -> seats.reserveSeat(item, 4));
+    void operatorResolvesARecordWhoseDecisionIsLost() {
+        BranchKey branch = newBranch();
+        asCall(branch, () -> seats.reserveSeat(item, 4));
 
- admin.update("update concordat_tcc set resolution = 'confirm' where transaction_id = ?", branch.transaction().value());
+        admin.update(
+                "update concordat_tcc set resolution = 'confirm' where transaction_id = ?",
+                branch.transaction().value());
 
- awaitEffects("confirm 4", "try 4");
-}
+        awaitEffects("confirm 4", "try 4");
+    }
 
-@Test
-void workOnAnotherConnectionOfATryIsAnOrdinaryBranch() {
- aborting(() -> seats.writeOnAnotherConnection(item));
+    @Test
+    void workOnAnotherConnectionOfATryIsAnOrdinaryBranch() {
+        aborting(() -> seats.writeOnAnotherConnection(item));
 
- awaitEffects("undo");
-}
+        awaitEffects("undo");
+    }
 
-@Test
-void tryThatWaitsForItsOwnTransactionEndsAtTheDeadline() {
- admin.update("insert into fault values (?)", item);
- GlobalTransactionOptions brief = GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofSeconds(1));
+    @Test
+    void tryThatWaitsForItsOwnTransactionEndsAtTheDeadline() {
+        admin.update("insert into fault values (?)", item);
+        GlobalTransactionOptions brief = GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofSeconds(1));
 
- assertThatThrownBy(() -> global.execute(brief, transaction -> service.getBean(TransactionTemplate.class).execute(status -> {
-     service.getBean(JdbcTemplate.class).update("update fault set text = text where text = ?", item);
-     seats.touch(item);
-     return true;
-    })))
-   .isInstanceOfAny(DataAccessException.class, TransactionException.class, BranchRefusedException.class);
- assertThat(effects()).isEmpty();
-}
+        assertThatThrownBy(() -> global.execute(brief, transaction -> service.getBean(TransactionTemplate.class)
+                        .execute(status -> {
+                            service.getBean(JdbcTemplate.class)
+                                    .update("update fault set text = text where text = ?", item);
+                            seats.touch(item);
+                            return true;
+                        })))
+                .isInstanceOfAny(DataAccessException.class, TransactionException.class, BranchRefusedException.class);
+        assertThat(effects()).isEmpty();
+    }
 
-private interface Work {
+    private interface Work {
         void run() throws Exception;
     }
 
@@ -293,7 +306,8 @@ private interface Work {
     /** Runs the work as the web filter runs a request with the branch id 1. */
     private static void asCall(BranchKey branch, Work work) {
         BranchRegistry branches = BranchRegistry.ofCall(new BranchId("1"), new ParticipantName("seats"));
-        BranchScope.Binding binding = new BranchScope(branch.transaction(), branches, Duration.ofMinutes(5), System::nanoTime).bind();
+        BranchScope.Binding binding =
+                new BranchScope(branch.transaction(), branches, Duration.ofMinutes(5), System::nanoTime).bind();
         try {
             run(work);
         } finally {
@@ -312,7 +326,10 @@ private interface Work {
     }
 
     private String order(Order order, BranchKey branch) {
-        return service.getBean(ResourceRouter.class).carryOut(order, branch).result().wireName();
+        return service.getBean(ResourceRouter.class)
+                .carryOut(order, branch)
+                .result()
+                .wireName();
     }
 
     private static BranchKey newBranch() {
@@ -322,7 +339,8 @@ private interface Work {
     }
 
     private List<String> effects() {
-        return admin.query("select text from effect where item = ? order by text", (row, number) -> row.getString(1), item);
+        return admin.query(
+                "select text from effect where item = ? order by text", (row, number) -> row.getString(1), item);
     }
 
     void awaitEffects(String... expected) {

@@ -1,29 +1,29 @@
 package dev.concordat.verification.resources;
 
-import static org.awaitility.Awaitility.await;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterAll;
-import java.time.Duration;
-import dev.concordat.verification.support.LocalPostgres;
-import java.util.Map;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.List;
-import dev.concordat.verification.support.Database;
-import org.junit.jupiter.api.Test;
-import dev.concordat.participant.GlobalTransactionTemplate;
-import dev.concordat.participant.propagation.BranchPropagationInterceptor;
-import dev.concordat.participant.tcc.TccBranch;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.verification.site.Site;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.web.bind.annotation.PostMapping;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.RestController;
-import org.springframework.web.client.RestClient;
-import org.springframework.web.client.HttpServerErrorException;
-import org.springframework.context.annotation.Import;
+import dev.concordat.participant.GlobalTransactionTemplate;
 import dev.concordat.participant.internal.health.ParticipantHealth;
+import dev.concordat.participant.propagation.BranchPropagationInterceptor;
+import dev.concordat.verification.site.Site;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.LocalPostgres;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Import;
+import org.springframework.web.bind.annotation.PathVariable;
+import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.HttpServerErrorException;
+import org.springframework.web.client.RestClient;
 
 /** Tests a web service that uses only TCC, on a server with {@code max_prepared_transactions = 0}. */
 class TccOnlyIT {
@@ -83,18 +83,21 @@ class TccOnlyIT {
 
     @Test
     void callThatReadsAndTriesIsConfirmed() {
-        global.execute(transaction -> http.post().uri("/reserve/seat").retrieve().toBodilessEntity());
+        global.execute(
+                transaction -> http.post().uri("/reserve/seat").retrieve().toBodilessEntity());
 
-        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(effects("seat")).containsExactly("confirm 0", "try 0"));
+        await().atMost(Duration.ofSeconds(30))
+                .untilAsserted(() -> assertThat(effects("seat")).containsExactly("confirm 0", "try 0"));
     }
 
     @Test
     void failedCallIsCancelledAlthoughItsCallerGoesOn() {
-        global.execute(transaction -> assertThatThrownBy(() -> http.post().uri("/reserve/failing").retrieve().toBodilessEntity())
+        global.execute(transaction -> assertThatThrownBy(
+                        () -> http.post().uri("/reserve/failing").retrieve().toBodilessEntity())
                 .isInstanceOf(HttpServerErrorException.class));
 
-        await().atMost(Duration.ofSeconds(30))
-                .untilAsserted(() -> assertThat(effects("failing")).containsExactly("cancel 0 R0 1970-01-01T00:00:00Z", "try 0"));
+        await().atMost(Duration.ofSeconds(30)).untilAsserted(() -> assertThat(effects("failing"))
+                .containsExactly("cancel 0 R0 1970-01-01T00:00:00Z", "try 0"));
     }
 
     @Test
@@ -110,11 +113,11 @@ class TccOnlyIT {
     }
 
     @Test
-void healthIsUp() {
- assertThat(service.getBean(ParticipantHealth.class).check().up()).isTrue();
-}
+    void healthIsUp() {
+        assertThat(service.getBean(ParticipantHealth.class).check().up()).isTrue();
+    }
 
-private static List<String> effects(String item) {
+    private static List<String> effects(String item) {
         return Site.query(database, "select text from effect where item = '" + item + "' order by text");
     }
 }
