@@ -9,6 +9,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The account table and the work of one branch, which is the same for every subject: updating one row. */
 final class Accounts {
@@ -24,11 +26,17 @@ final class Accounts {
         try (Connection connection = database.connect();
                 Statement statement = connection.createStatement()) {
             statement.execute("create table account (id int primary key, balance bigint not null)");
-            statement.execute("insert into account select id, 0 from generate_series(1, " + COUNT + ") id");
+            statement.execute(IntStream.rangeClosed(1, COUNT)
+                    .mapToObj(id -> "(" + id + ", 0)")
+                    .collect(Collectors.joining(",", "insert into account values ", "")));
             return database;
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    static boolean isOnMariaDb(Database database) {
+        return database.url().startsWith("jdbc:mariadb:");
     }
 
     static int any() {

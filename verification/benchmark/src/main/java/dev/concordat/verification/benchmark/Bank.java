@@ -1,5 +1,6 @@
 package dev.concordat.verification.benchmark;
 
+import dev.concordat.participant.tcc.TccBranch;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -23,7 +24,7 @@ public class Bank {
         SpringApplication.run(Bank.class, arguments);
     }
 
-    /** The service's only endpoint. */
+    /** Books an amount in each of the measured ways. */
     @RestController
     static class Booking {
 
@@ -37,6 +38,29 @@ public class Bank {
         @Transactional
         public void book(@PathVariable int account, @PathVariable int amount) {
             jdbc.update(Accounts.BOOK, amount, account);
+        }
+
+        @PostMapping("/compensated/{account}/{amount}")
+        @TccBranch(name = "compensated", cancel = "undo")
+        @Transactional
+        public void bookUnlessCancelled(@PathVariable int account, @PathVariable int amount) {
+            jdbc.update(Accounts.BOOK, amount, account);
+        }
+
+        @PostMapping("/confirmed/{account}/{amount}")
+        @TccBranch(name = "confirmed", confirm = "confirm", cancel = "undo")
+        @Transactional
+        public void reserve(@PathVariable int account, @PathVariable int amount) {
+            jdbc.update(Accounts.BOOK, amount, account);
+        }
+
+        /** Stands for the write that turns a reservation into a booking. */
+        void confirm(int account, int amount) {
+            jdbc.update(Accounts.BOOK, 0, account);
+        }
+
+        void undo(int account, int amount) {
+            jdbc.update(Accounts.BOOK, -amount, account);
         }
     }
 }

@@ -19,12 +19,14 @@ final class BareTwoPhase implements Subject {
 
     private final HikariDataSource first;
     private final HikariDataSource second;
+    private final boolean xa;
     private final FileChannel log;
     private final AtomicLong number = new AtomicLong();
 
     BareTwoPhase(Database first, Database second, Path log) {
         this.first = Pools.of(first);
         this.second = Pools.of(second);
+        this.xa = Accounts.isOnMariaDb(first);
         try {
             this.log = FileChannel.open(log, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         } catch (IOException e) {
@@ -41,12 +43,20 @@ final class BareTwoPhase implements Subject {
             prepare(other, to, 1, name + "-2");
             log.write(ByteBuffer.wrap((name + "\n").getBytes(StandardCharsets.US_ASCII)));
             log.force(false);
-            execute(one, "commit prepared '" + name + "-1'");
-            execute(other, "commit prepared '" + name + "-2'");
+            String commit = xa ? "xa commit '" : "commit prepared '";
+            execute(one, commit + name + "-1'");
+            execute(other, commit + name + "-2'");
         }
     }
 
-    private static void prepare(Connection connection, int account, int amount, String name) throws SQLException {
+    private void prepare(Connection connection, int account, int amount, String name) throws SQLException {
+        if (xa) {
+            execute(connection, "xa start '" + name + "'");
+            Accounts.book(connection, account, amount);
+            execute(connection, "xa end '" + name + "'");
+            execute(connection, "xa prepare '" + name + "'");
+            return;
+        }
         connection.setAutoCommit(false);
         Accounts.book(connection, account, amount);
         execute(connection, "prepare transaction '" + name + "'");

@@ -25,20 +25,37 @@ final class Calls implements Subject {
 
     private final Services services;
     private final Coordinators coordinators;
-    private final boolean atomic;
+    private final Kind kind;
     private final ConfigurableApplicationContext context;
     private final GlobalTransactionTemplate globally;
     private final RestClient rest;
+
+    /** How the banks book a transfer. */
+    enum Kind {
+        /** Without a global transaction. */
+        LOCAL("/accounts/"),
+        PREPARED("/accounts/"),
+        /** As TCC branches without a confirm handler. */
+        COMPENSATED("/compensated/"),
+        /** As TCC branches whose confirm handler updates the row again. */
+        CONFIRMED("/confirmed/");
+
+        private final String path;
+
+        Kind(String path) {
+            this.path = path;
+        }
+    }
 
     /**
      * Starts the caller. The services and coordinators are shared, and their creator closes them.
      *
      * @param properties the caller's properties, as {@code name=value}
      */
-    Calls(Services services, Coordinators coordinators, boolean atomic, String... properties) {
+    Calls(Services services, Coordinators coordinators, Kind kind, String... properties) {
         this.services = services;
         this.coordinators = coordinators;
-        this.atomic = atomic;
+        this.kind = kind;
         this.context = new SpringApplicationBuilder(Caller.class)
                 .web(WebApplicationType.NONE)
                 .properties(properties)
@@ -66,7 +83,7 @@ final class Calls implements Subject {
 
     @Override
     public void transfer(int from, int to) {
-        if (atomic) {
+        if (kind != Kind.LOCAL) {
             globally.execute(transaction -> both(from, to));
         } else {
             both(from, to);
@@ -81,7 +98,7 @@ final class Calls implements Subject {
 
     private void book(URI bank, int account, int amount) {
         rest.post()
-                .uri(bank.resolve("/accounts/" + account + "/" + amount))
+                .uri(bank.resolve(kind.path + account + "/" + amount))
                 .retrieve()
                 .toBodilessEntity();
     }
@@ -95,7 +112,7 @@ final class Calls implements Subject {
 
     @Override
     public List<URI> coordinators() {
-        return atomic ? coordinators.addresses() : List.of();
+        return kind == Kind.LOCAL ? List.of() : coordinators.addresses();
     }
 
     @Override

@@ -19,13 +19,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** A cluster of packaged coordinators with default settings, one process per node. */
-public final class Coordinators implements AutoCloseable {
+public final class Coordinators implements Subjects.Processes {
 
     /** The name prefix of the cluster's processes. */
     static final String NAME = "coordinator";
 
     /** The packaged coordinator. */
-    public static final Path JAR = Settings.REPOSITORY.resolve("coordinator/target/concordat-coordinator.jar");
+    public static final Path JAR = Build.CURRENT.coordinator();
 
     /** A node remembers millions of finished transactions by the end of a run. */
     private static final List<String> OPTIONS =
@@ -36,6 +36,10 @@ public final class Coordinators implements AutoCloseable {
 
     /** Starts the nodes and waits until all are ready. */
     public Coordinators(int count) {
+        this(count, Build.CURRENT);
+    }
+
+    Coordinators(int count, Build build) {
         try {
             Path data = Files.createTempDirectory("concordat-benchmark-");
             this.leash = ProcessLeash.around(data);
@@ -52,7 +56,7 @@ public final class Coordinators implements AutoCloseable {
                                 new JavaProcess.Command(
                                         name,
                                         List.of(),
-                                        JAR,
+                                        build.coordinator(),
                                         OPTIONS,
                                         List.of(
                                                 "--server.port=" + port,
@@ -61,7 +65,7 @@ public final class Coordinators implements AutoCloseable {
                                                 "--concordat.raft.members=" + members,
                                                 "--concordat.data-dir=" + data.resolve(name)),
                                         URI.create("http://127.0.0.1:" + port)),
-                                Settings.TARGET.resolve(count + "-" + name + ".log"),
+                                Settings.TARGET.resolve(name + "-" + port + ".log"),
                                 leash);
                     })
                     .toList();

@@ -51,11 +51,13 @@ final class Narayana implements Subject {
                             .maxSize(Pools.SIZE)
                             .acquisitionTimeout(Duration.ofSeconds(Pools.PATIENCE_SECONDS))
                             .transactionIntegration(new NarayanaTransactionIntegration(manager, registry))
-                            .connectionFactoryConfiguration(
-                                    factory -> factory.connectionProviderClass(PGXADataSource.class)
-                                            .jdbcUrl(database.url())
-                                            .principal(new NamePrincipal(database.user()))
-                                            .credential(new SimplePassword(database.password())))));
+                            .connectionFactoryConfiguration(factory -> factory.connectionProviderClassName(
+                                            Accounts.isOnMariaDb(database)
+                                                    ? "org.mariadb.jdbc.MariaDbDataSource"
+                                                    : PGXADataSource.class.getName())
+                                    .jdbcUrl(database.url())
+                                    .principal(new NamePrincipal(database.user()))
+                                    .credential(new SimplePassword(database.password())))));
         } catch (SQLException e) {
             throw new IllegalStateException(e);
         }

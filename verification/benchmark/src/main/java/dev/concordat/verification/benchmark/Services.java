@@ -4,12 +4,12 @@ import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessLeash;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,10 +17,9 @@ import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Two banks, each a process with a database of its own. */
-final class Services implements AutoCloseable {
+final class Services implements Subjects.Processes {
 
     /**
      * The options of all measured JVMs, including coordinators: the defaults, except for a collector that suits few
@@ -34,22 +33,25 @@ final class Services implements AutoCloseable {
             "-XX:CompilerThreadPriority=-15",
             "--enable-native-access=ALL-UNNAMED");
 
-    private final String delivery;
     private final ProcessLeash leash;
     private final List<JavaProcess> banks;
 
     /**
      * Starts both banks.
      *
-     * @param delivery the value of {@code concordat.participant.delivery}
+     * @param name distinguishes these participants from others in the same databases
+     * @param arguments further command-line arguments of both
      */
-    Services(Database first, Database second, String coordinators, String delivery) {
-        this.delivery = delivery;
+    Services(String name, PostgresBanks databases, Coordinators coordinators, Build build, String... arguments) {
+        List<String> shared = new ArrayList<>(List.of(arguments));
+        shared.add("--concordat.coordinator.urls=" + coordinators.urls());
         try {
             Path directory = Files.createTempDirectory("concordat-banks-");
             this.leash = ProcessLeash.around(directory);
-            Path jar = jar(directory.resolve("bank.jar"));
-            this.banks = List.of(bank("first", first, coordinators, jar), bank("second", second, coordinators, jar));
+            Path jar = jar(directory.resolve("bank.jar"), build.classPath());
+            this.banks = List.of(
+                    bank("first-" + name, databases.first(), shared, jar),
+                    bank("second-" + name, databases.second(), shared, jar));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -57,35 +59,32 @@ final class Services implements AutoCloseable {
         banks.forEach(JavaProcess::awaitReady);
     }
 
-    private JavaProcess bank(String name, Database database, String coordinators, Path jar) {
+    private JavaProcess bank(String name, Database database, List<String> shared, Path jar) {
         int port = Ports.free();
-        List<String> arguments = List.of(
+        List<String> arguments = new ArrayList<>(shared);
+        arguments.addAll(List.of(
                 "--server.port=" + port,
-                "--spring.application.name=" + name + "-" + delivery,
-                "--concordat.participant.delivery=" + delivery,
+                "--spring.application.name=" + name,
                 "--spring.datasource.url=" + database.url(),
                 "--spring.datasource.username=" + database.user(),
                 "--spring.datasource.password=" + database.password(),
-                "--spring.datasource.hikari.maximum-pool-size=" + Pools.SIZE,
-                "--concordat.coordinator.urls=" + coordinators);
+                "--spring.datasource.hikari.maximum-pool-size=" + Pools.SIZE));
         return new JavaProcess(
                 new JavaProcess.Command(
                         name, List.of(), jar, OPTIONS, arguments, URI.create("http://127.0.0.1:" + port)),
-                Settings.TARGET.resolve(name + "-" + delivery + ".log"),
+                Settings.TARGET.resolve(name + ".log"),
                 leash);
     }
 
-    /** Writes a jar that contains only a manifest, which points to the current class path. */
-    private static Path jar(Path file) throws IOException {
+    /** Writes a jar that contains only a manifest, which points to the class path. */
+    private static Path jar(Path file, List<Path> classPath) throws IOException {
         Manifest manifest = new Manifest();
         Attributes attributes = manifest.getMainAttributes();
         attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
         attributes.put(Attributes.Name.MAIN_CLASS, Bank.class.getName());
         attributes.put(
                 Attributes.Name.CLASS_PATH,
-                Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-                        .map(entry -> Path.of(entry).toUri().toString())
-                        .collect(Collectors.joining(" ")));
+                classPath.stream().map(entry -> entry.toUri().toString()).collect(Collectors.joining(" ")));
         new JarOutputStream(Files.newOutputStream(file), manifest).close();
         return file;
     }

@@ -1,7 +1,9 @@
 package dev.concordat.verification.benchmark;
 
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
@@ -10,6 +12,13 @@ final class Subjects implements AutoCloseable {
 
     private final Settings settings;
     private final Map<String, Subject> started = new LinkedHashMap<>();
+    private final List<Processes> owned = new ArrayList<>();
+
+    /** Child processes that subjects use. */
+    interface Processes extends AutoCloseable {
+        @Override
+        void close();
+    }
 
     Subjects(Settings settings) {
         this.settings = settings;
@@ -22,6 +31,12 @@ final class Subjects implements AutoCloseable {
         }
     }
 
+    /** Returns the processes, which only some subjects need, and stops them after the subjects. */
+    <T extends Processes> T own(T processes) {
+        owned.add(processes);
+        return processes;
+    }
+
     Map<String, Subject> byName() {
         return Collections.unmodifiableMap(started);
     }
@@ -29,5 +44,6 @@ final class Subjects implements AutoCloseable {
     @Override
     public void close() {
         started.values().forEach(Subject::close);
+        owned.reversed().forEach(Processes::close);
     }
 }

@@ -26,10 +26,10 @@ class HeadlineBenchmark {
 
     private void twoServices(Coordinators one) throws Exception {
         try (PostgresBanks banks = new PostgresBanks(report);
-                Services services = new Services(banks.first(), banks.second(), one.urls(), "auto");
+                Services services = new Services("polling", banks, one, Build.CURRENT);
                 Subjects subjects = new Subjects(settings)) {
-            subjects.add("not atomic", () -> new Calls(services, one, false));
-            subjects.add("one coordinator", () -> new Calls(services, one, true));
+            subjects.add("not atomic", () -> new Calls(services, one, Calls.Kind.LOCAL));
+            subjects.add("one coordinator", () -> new Calls(services, one, Calls.Kind.PREPARED));
             banks.compare("Two services", subjects, settings);
         }
     }

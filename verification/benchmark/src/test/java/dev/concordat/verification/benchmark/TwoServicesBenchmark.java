@@ -2,7 +2,7 @@ package dev.concordat.verification.benchmark;
 
 import org.junit.jupiter.api.Test;
 
-/** Compares transfers between two services with and without a global transaction. */
+/** Compares transfers between two services without a global transaction, with prepared branches and with TCC. */
 class TwoServicesBenchmark {
 
     private final Settings settings = Settings.ofSystem();
@@ -11,19 +11,46 @@ class TwoServicesBenchmark {
     void measure() throws Exception {
         try (PostgresBanks banks = new PostgresBanks(new Report("two-services"));
                 Coordinators one = new Coordinators(1);
-                Coordinators three = new Coordinators(3);
-                Services ofOne = new Services(banks.first(), banks.second(), one.urls(), "auto");
-                Services withCallbacks = new Services(banks.first(), banks.second(), one.urls(), "callback");
-                Services ofThree = new Services(banks.first(), banks.second(), three.urls(), "auto");
+                Services services = new Services("polling", banks, one, Build.CURRENT);
                 Subjects subjects = new Subjects(settings)) {
-            subjects.add("not atomic", () -> new Calls(ofOne, one, false));
-            subjects.add("one coordinator", () -> new Calls(ofOne, one, true));
-            subjects.add("one coordinator with callbacks", () -> new Calls(withCallbacks, one, true));
+            subjects.add("not atomic", () -> new Calls(services, one, Calls.Kind.LOCAL));
+            subjects.add("TCC with confirm", () -> new Calls(services, one, Calls.Kind.CONFIRMED));
+            subjects.add("TCC", () -> new Calls(services, one, Calls.Kind.COMPENSATED));
+            subjects.add("one coordinator", () -> new Calls(services, one, Calls.Kind.PREPARED));
             subjects.add(
                     "one coordinator without waiting",
-                    () -> new Calls(ofOne, one, true, "concordat.await-completion=0s"));
-            subjects.add("three coordinators", () -> new Calls(ofThree, three, true));
+                    () -> new Calls(services, one, Calls.Kind.PREPARED, "concordat.await-completion=0s"));
+            subjects.add(
+                    "one coordinator with callbacks",
+                    () -> prepared(
+                            subjects,
+                            "callbacks",
+                            banks,
+                            one,
+                            Build.CURRENT,
+                            "--concordat.participant.delivery=callback"));
+            subjects.add(
+                    "three coordinators",
+                    () -> prepared(subjects, "replicated", banks, subjects.own(new Coordinators(3)), Build.CURRENT));
+            Build.baseline()
+                    .ifPresent(other -> subjects.add(
+                            "baseline version",
+                            () -> prepared(
+                                    subjects, "baseline", banks, subjects.own(new Coordinators(1, other)), other)));
             banks.compare("Two services", subjects, settings);
         }
+    }
+
+    private static Calls prepared(
+            Subjects subjects,
+            String name,
+            PostgresBanks banks,
+            Coordinators coordinators,
+            Build build,
+            String... arguments) {
+        return new Calls(
+                subjects.own(new Services(name, banks, coordinators, build, arguments)),
+                coordinators,
+                Calls.Kind.PREPARED);
     }
 }

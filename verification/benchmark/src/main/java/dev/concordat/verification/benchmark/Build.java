@@ -1,0 +1,57 @@
+package dev.concordat.verification.benchmark;
+
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A built source tree, which supplies the coordinator and the starter that are measured.
+ *
+ * @param tree the root of the source tree
+ */
+record Build(Path tree) {
+
+    static final Build CURRENT = new Build(Settings.REPOSITORY);
+
+    private static final List<String> STARTER_MODULES = List.of("protocol", "db-migrations", "participant-starter");
+
+    /** Returns the other version that {@code -Dbenchmark.baseline} names. */
+    static Optional<Build> baseline() {
+        return Optional.ofNullable(System.getProperty("benchmark.baseline")).map(tree -> new Build(Path.of(tree)));
+    }
+
+    Path coordinator() {
+        return tree.resolve("coordinator/target/concordat-coordinator.jar");
+    }
+
+    /** Returns this JVM's class path, with the starter's jars taken from this build. */
+    List<Path> classPath() throws IOException {
+        List<Path> own = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(Path::of)
+                .toList();
+        if (equals(CURRENT)) {
+            return own;
+        }
+        try (Stream<Path> files = Files.walk(tree, 4)) {
+            return Stream.concat(
+                            own.stream().filter(entry -> !CURRENT.isOfStarter(entry)),
+                            files.filter(this::isOfStarter).filter(Build::isRuntimeJar))
+                    .toList();
+        }
+    }
+
+    private boolean isOfStarter(Path path) {
+        return STARTER_MODULES.stream().anyMatch(module -> path.toAbsolutePath()
+                .startsWith(tree.resolve(module).toAbsolutePath().normalize()));
+    }
+
+    private static boolean isRuntimeJar(Path file) {
+        return file.toString()
+                .matches(
+                        ".*/concordat-(protocol|db-migrations|participant-core|spring-boot-starter)-[\\d.]+(-SNAPSHOT)?\\.jar");
+    }
+}
