@@ -381,7 +381,7 @@
     <!-- .ci/run sets the variable so that its later builds keep the jar and its AOT caches. -->
     <profile>
       <id>reuse</id>
-      <activation><property><name>env.CONCORDAT_REUSE_BUILD</name></property></activation>
+      <activation><property><name>env.CI_REUSE_BUILD</name></property></activation>
       <properties>
         <protobuf.incremental>true</protobuf.incremental>
       </properties>

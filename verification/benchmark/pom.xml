@@ -188,8 +188,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Each benchmark gets a new JVM, so that none affects the compiled code of the next. -->
-          <reuseForks>false</reuseForks>
           <systemPropertyVariables>
             <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
           </systemPropertyVariables>
