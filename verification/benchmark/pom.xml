@@ -189,7 +189,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+            <benchmark.repository>${maven.multiModuleProjectDirectory}</benchmark.repository>
           </systemPropertyVariables>
         </configuration>
       </plugin>

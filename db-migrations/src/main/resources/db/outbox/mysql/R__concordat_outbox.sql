@@ -18,6 +18,6 @@ create table if not exists concordat_outbox (
     attempts    integer      not null default 0,
     retry_at    datetime(6),
     last_error  text,
-    index concordat_outbox_retry (lane, retry_at),
+    index concordat_outbox_retry (retry_at, lane),
     unique index concordat_outbox_held_by (held_by, message_id)
 ) engine = InnoDB default character set utf8mb4 collate utf8mb4_bin

@@ -19,5 +19,7 @@ create table if not exists concordat_outbox (
     last_error  text
 );
 
-create index if not exists concordat_outbox_retry on concordat_outbox (lane, retry_at) where retry_at is not null;
+-- Without it, a backlog that is newer than the statistics is scanned and sorted for each batch.
+create index if not exists concordat_outbox_queue on concordat_outbox (participant, channel, id) where held_by is null;
+create index if not exists concordat_outbox_retry on concordat_outbox (retry_at, lane) where retry_at is not null;
 create unique index if not exists concordat_outbox_held_by on concordat_outbox (held_by, message_id) where held_by is not null;

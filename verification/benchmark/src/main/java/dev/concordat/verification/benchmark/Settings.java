@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 public record Settings(List<Integer> callers, int rounds, Duration slice, Duration warmUp, List<String> subjects) {
 
     /** The root of the built source tree. */
-    public static final Path REPOSITORY = Path.of(System.getProperty("concordat.repository", "../.."));
+    public static final Path REPOSITORY = Path.of(System.getProperty("benchmark.repository", "../.."));
 
     /** The directory for results and logs. */
     public static final Path TARGET = Path.of("target", "benchmark");

@@ -1,0 +1,63 @@
+package dev.concordat.outbox.internal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlServer;
+import dev.concordat.verification.support.PostgresServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** Tests that the rows read for one batch do not grow with the backlog, even before the table has statistics. */
+@Tag("long")
+class BacklogScanIT {
+
+    private static final int BACKLOG = 10_000;
+    private static final int BATCH = 100;
+
+    @Test
+    void postgresReadsOnlyTheBatch() throws SQLException {
+        assertReadsOnlyTheBatch(
+                PostgresServer.shared().createDatabase(),
+                jdbc -> sum(jdbc, "select seq_tup_read + idx_tup_fetch as value from pg_stat_xact_user_tables"));
+    }
+
+    @Test
+    void mariaDbReadsOnlyTheBatch() throws SQLException {
+        assertReadsOnlyTheBatch(
+                MySqlServer.shared().createDatabase(), jdbc -> sum(jdbc, "show session status like 'Handler_read%'"));
+    }
+
+    private static void assertReadsOnlyTheBatch(Database database, ToLongFunction<JdbcTemplate> rowsRead)
+            throws SQLException {
+        try (Connection connection = database.connect()) {
+            OutboxTable table = OutboxTable.locate(connection, "shop", true);
+            connection.setAutoCommit(false);
+            List<Message> backlog = IntStream.range(0, BACKLOG)
+                    .mapToObj(i -> new Message("m" + i, "kafka", "orders", null, i % 2, "{}", new byte[200]))
+                    .toList();
+            OutboxTable.insert(connection, table.name(), table.owner(), backlog, null, Duration.ZERO);
+            connection.commit();
+            JdbcTemplate jdbc = OutboxTable.jdbc(connection);
+            long before = rowsRead.applyAsLong(jdbc);
+
+            assertThat(new RelayQueue(table, "kafka", connection).next(BATCH)).hasSize(BATCH);
+
+            assertThat(rowsRead.applyAsLong(jdbc) - before).isBetween((long) BATCH, 5L * BATCH);
+        }
+    }
+
+    private static long sum(JdbcTemplate jdbc, String sql) {
+        return jdbc.query(sql, (row, number) -> row.getLong("value")).stream()
+                .mapToLong(Long::longValue)
+                .sum();
+    }
+}
