@@ -60,6 +60,10 @@
     <unit.excluded>${tags.excluded}</unit.excluded>
     <it.groups></it.groups>
     <simulation.seeds>200</simulation.seeds>
+    <!-- Empty for each fuzz test's own number. -->
+    <fuzz.inputs>300</fuzz.inputs>
+    <!-- Whether the sample starts without the AOT caches of a training run. -->
+    <training.skip>true</training.skip>
     <!-- Profiles that are run with -q set this to initialize, which prints each module's name. -->
     <progress.phase>none</progress.phase>
     <unit.forks>1</unit.forks>
@@ -395,6 +399,7 @@
             <excludedGroups>${unit.excluded}</excludedGroups>
             <systemPropertyVariables>
               <simulation.seeds>${simulation.seeds}</simulation.seeds>
+              <fuzz.inputs>${fuzz.inputs}</fuzz.inputs>
             </systemPropertyVariables>
             <trimStackTrace>false</trimStackTrace>
             <skipTests>${skip.unit.tests}</skipTests>
@@ -605,7 +610,6 @@
             <configuration>
               <systemPropertyVariables>
                 <concordat.seeds>200</concordat.seeds>
-                <fuzz.inputs>500</fuzz.inputs>
               </systemPropertyVariables>
               <excludes>
                 <exclude>**/ModelTest.java</exclude>
@@ -631,16 +635,20 @@
     <profile>
       <id>long</id>
       <properties>
+        <training.skip>false</training.skip>
         <tags.excluded>exhaustive</tags.excluded>
         <simulation.seeds>2000</simulation.seeds>
+        <fuzz.inputs></fuzz.inputs>
       </properties>
     </profile>
     <!-- mvn -Pexhaustive verify: also the tests that are too slow for CI, which covers their rules with others. -->
     <profile>
       <id>exhaustive</id>
       <properties>
+        <training.skip>false</training.skip>
         <tags.excluded></tags.excluded>
         <simulation.seeds>2000</simulation.seeds>
+        <fuzz.inputs></fuzz.inputs>
       </properties>
     </profile>
     <!-- A test that is named with -Dit.test or -Dtest runs even if its tag is normally excluded. -->
@@ -657,6 +665,7 @@
       <properties>
         <unit.excluded></unit.excluded>
         <simulation.seeds>2000</simulation.seeds>
+        <fuzz.inputs></fuzz.inputs>
       </properties>
     </profile>
     <!-- mvn -Psoak -pl coordinator,docs/spec -am test: only the simulation, the full model and the fuzzing, for any
@@ -688,7 +697,6 @@
             <configuration>
               <systemPropertyVariables>
                 <simulation.threads>${simulation.threads}</simulation.threads>
-                <fuzz.inputs>${fuzz.inputs}</fuzz.inputs>
                 <soak>true</soak>
                 <!-- The timeouts that stop a looping parser are sized for the regular build. -->
                 <junit.jupiter.execution.timeout.mode>disabled</junit.jupiter.execution.timeout.mode>
@@ -719,7 +727,7 @@
         <skip.unit.tests>true</skip.unit.tests>
         <spotless.check.skip>true</spotless.check.skip>
         <crash.ways>all</crash.ways>
-        <it.test>CrashMatrixIT,RowsIT,NegativeControlsIT</it.test>
+        <it.test>CrashMatrixIT,RowsIT,**/crash/HistoryIT,NegativeControlsIT</it.test>
         <it.excluded></it.excluded>
       </properties>
     </profile>

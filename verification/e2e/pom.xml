@@ -53,6 +53,7 @@
         <configuration>
           <systemPropertyVariables>
             <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+            <training.skip>${training.skip}</training.skip>
           </systemPropertyVariables>
         </configuration>
         <executions>

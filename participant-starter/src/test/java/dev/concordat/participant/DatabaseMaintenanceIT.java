@@ -16,6 +16,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -23,6 +24,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 /** Tests a service on a server with few slots, whose database is the source of a real logical subscription. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("long")
 class DatabaseMaintenanceIT {
 
     private static final Duration LIMIT = Duration.ofSeconds(60);

@@ -3,8 +3,10 @@ package dev.concordat.coordinator.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.concordat.coordinator.CoordinatorApplication;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.UnpackedJar;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +28,7 @@ final class ThreeNodes implements AutoCloseable {
 
     private static final Path JAR =
             Path.of("target", "concordat-coordinator.jar").toAbsolutePath();
-    private static final String LAUNCHER = "org.springframework.boot.loader.launch.PropertiesLauncher";
+
     private static final Duration STOPPING = Duration.ofSeconds(30);
     private static final int NODES = 3;
 
@@ -109,7 +111,14 @@ final class ThreeNodes implements AutoCloseable {
         command.addAll(
                 build == null
                         ? UnpackedJar.of(JAR).words()
-                        : List.of("-Dloader.path=" + build, "-cp", JAR.toString(), LAUNCHER));
+                        : List.of(
+                                "-XX:+UnlockDiagnosticVMOptions",
+                                "-XX:-BytecodeVerificationRemote",
+                                "-cp",
+                                build
+                                        + File.pathSeparator
+                                        + UnpackedJar.unpacked(JAR).jar(),
+                                CoordinatorApplication.class.getName()));
         command.addAll(List.of(
                 "--server.port=" + ports.get(node),
                 "--concordat.node-id=n" + (node + 1),

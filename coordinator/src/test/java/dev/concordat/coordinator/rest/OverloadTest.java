@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that an overloaded node rejects requests quickly, before any decision, and closes no connection. */
 @BesideTheLog
+@Tag("long")
 class OverloadTest {
 
     private static final String BEGIN = "{\"timeout\":\"PT10S\"}";
@@ -62,7 +63,6 @@ class OverloadTest {
 
     /** Unthrottled, these clients make thousands of calls per second, even on a slow machine. */
     @Test
-    @Tag("long")
     void throttlesClientsThatIgnoreRetryAfter(@TempDir Path directory) throws Exception {
         try (RunningNode node = RunningNode.start(directory);
                 ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor()) {

@@ -16,6 +16,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.JMException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * replies as the full transaction.
  */
 @Isolated("counts everything that is alive in this JVM")
+@Tag("long")
 class SummariesTest {
 
     private static final List<BranchSpec> BRANCHES = List.of(prepared("1"), prepared("2"));

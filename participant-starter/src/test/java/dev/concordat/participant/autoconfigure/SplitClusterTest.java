@@ -11,11 +11,13 @@ import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 /** Tests that a service does not use coordinators that have each formed a single-node cluster. */
+@Tag("long")
 class SplitClusterTest {
 
     private static final TransactionId ID = new TransactionId("01ARZ3NDEKTSV4RRFFQ69G5FAV");

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests restarts, leader failures and lagging nodes. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class ClusterTest {
 
     @TempDir
@@ -144,7 +145,6 @@ class ClusterTest {
 
     /** F3: the next leader resends the snapshot, and the partial first copy is never loaded as a state. */
     @InTurn
-    @Tag("long")
     void aSnapshotWhoseSenderDiesMidwayIsSentByTheNextLeader() {
         Cluster three = cluster(3, 1_000_000);
         three.startAll();
@@ -223,7 +223,6 @@ class ClusterTest {
     }
 
     @InTurn
-    @Tag("long")
     void withoutAMajorityNothingIsAcknowledged() {
         Cluster three = cluster(3, 1_000);
         three.startAll();
@@ -236,7 +235,6 @@ class ClusterTest {
     }
 
     @InTurn
-    @Tag("long")
     void aNodeThatCannotApplyAnEntryHaltsAndAcknowledgesNothing() {
         Cluster one = cluster(1, 1_000);
         one.start("n1", new LogObserver() {

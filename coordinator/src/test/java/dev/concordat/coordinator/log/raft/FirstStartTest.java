@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.util.FileUtils;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a node that lost its whole directory cannot vote again under its name (S19). */
 @OneClusterAtATime
+@Tag("long")
 class FirstStartTest {
 
     @TempDir

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Simulates two services on one server, with far more callers than slots. Each transaction needs a branch at both
  * services. The simulation is seeded, and its clock ticks in milliseconds.
  */
+@Tag("long")
 class SlotCrowdTest {
 
     private static final int SLOTS = 24;

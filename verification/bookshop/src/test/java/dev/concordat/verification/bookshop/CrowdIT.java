@@ -42,7 +42,7 @@ import org.springframework.web.client.HttpServerErrorException;
  * machine is responsive. {@code SlotCrowdTest} covers many more callers, with a simulated clock.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-@Tag("long")
+@Tag("exhaustive")
 class CrowdIT {
 
     private static final int CALLERS = 16;

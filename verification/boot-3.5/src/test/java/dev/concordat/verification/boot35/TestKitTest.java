@@ -9,6 +9,7 @@ import dev.concordat.test.ConcordatTester;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.LocalPostgres;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.SpringBootConfiguration;
@@ -27,6 +28,7 @@ import org.springframework.web.bind.annotation.RestController;
 @SpringBootTest(properties = {"spring.cloud.compatibility-verifier.enabled=false", "spring.flyway.enabled=false"})
 @ConcordatTest
 @DirtiesContext
+@Tag("long")
 class TestKitTest {
 
     @AutoClose

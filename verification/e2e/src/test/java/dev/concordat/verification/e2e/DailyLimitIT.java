@@ -41,6 +41,7 @@ class DailyLimitIT {
     }
 
     @Test
+    @Tag("exhaustive")
     void concurrentClientsExceedTheLimitWithoutTheLock(Sample sample) {
         sendConcurrently(sample, 92, List.of(LIMIT, "--transfer.daily-limit-lock=false"));
 

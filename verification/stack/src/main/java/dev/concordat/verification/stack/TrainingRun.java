@@ -28,6 +28,9 @@ public final class TrainingRun {
 
     private static final String CACHE = "practice.aot";
 
+    /** The system property of builds that start too few processes for the training run to pay off. */
+    private static final String SKIP = "training.skip";
+
     /** The directory for the lock and for the logs, to which a failure message refers. */
     private static final String PLACE = "verification/stack/target/practice";
 
@@ -54,7 +57,7 @@ public final class TrainingRun {
      * @return whether the caches are available
      */
     public static boolean hold(Path repository, Consumer<String> say) {
-        if (!UnpackedJar.isWanted() || HAS_FAILED.get()) {
+        if (!UnpackedJar.isWanted() || Boolean.getBoolean(SKIP) || HAS_FAILED.get()) {
             return false;
         }
         try {
