@@ -46,6 +46,7 @@ public record BranchesHeader(List<Entry> branches) {
         public static final int MAX_CAUSE = 500;
 
         private static final String LEFT_OUT = "left-out";
+        private static final String LOCKED = "locked";
 
         public Entry {
             if ((vote == null) == (instance == null)) {
@@ -95,6 +96,20 @@ public record BranchesHeader(List<Entry> branches) {
         /** Whether this is the notice of {@link #leftOut}. */
         public boolean isLeftOut() {
             return vote == Vote.READ_ONLY && LEFT_OUT.equals(cause);
+        }
+
+        /**
+         * Creates the notice that the call has acquired a transaction lock. Older versions take it for a read-only branch.
+         *
+         * @param unused an id that no branch has
+         */
+        public static Entry locked(BranchId unused, ParticipantName participant) {
+            return new Entry(unused, participant, Vote.READ_ONLY, null, LOCKED);
+        }
+
+        /** Whether this is the notice of {@link #locked}. */
+        public boolean isLocked() {
+            return vote == Vote.READ_ONLY && LOCKED.equals(cause);
         }
 
         /** Creates an entry for a branch whose local transaction the given instance holds open. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param acceptsCompactBranches whether the caller can parse {@link BranchesHeader#formatCompact()}
  * @param cluster the coordinator cluster that decides the transaction; absent for the callee's default cluster. Older versions
  *     ignore it, so the caller must check {@link BranchesHeader.Entry#cluster()}
+ * @param locked whether the transaction holds transaction locks, as far as the caller knows. Older versions ignore it
  */
 public record TransactionHeader(
         TransactionId transaction,
@@ -28,7 +29,8 @@ public record TransactionHeader(
         PrepareMode prepare,
         @Nullable String passedOnBy,
         boolean acceptsCompactBranches,
-        @Nullable String cluster) {
+        @Nullable String cluster,
+        boolean locked) {
 
     /** Field name. */
     public static final String NAME = "Concordat-Transaction";
@@ -42,6 +44,8 @@ public record TransactionHeader(
     private static final String PASSED_ON = "passed-on";
     private static final String BRANCHES = "branches";
     private static final String COMPACT = "compact";
+    private static final String LOCKS = "locks";
+    private static final String HELD = "held";
 
     public TransactionHeader {
         if (cluster != null) {
@@ -58,7 +62,16 @@ public record TransactionHeader(
             PrepareMode prepare,
             @Nullable String passedOnBy,
             boolean acceptsCompactBranches) {
-        this(transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, null);
+        this(
+                transaction,
+                timeLeft,
+                branch,
+                redirectsReported,
+                prepare,
+                passedOnBy,
+                acceptsCompactBranches,
+                null,
+                false);
     }
 
     /** Creates the header of a caller that parses only the full form of the branch list. */
@@ -80,31 +93,69 @@ public record TransactionHeader(
     /** Returns this header for a caller that sees redirects. */
     public TransactionHeader withRedirectsReported() {
         return new TransactionHeader(
-                transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches, cluster);
+                transaction, timeLeft, branch, true, prepare, passedOnBy, acceptsCompactBranches, cluster, locked);
     }
 
     /** Returns this header for a caller that can parse the compact branch list. */
     public TransactionHeader withCompactBranches() {
         return new TransactionHeader(
-                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, true, cluster);
+                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, true, cluster, locked);
     }
 
     /** Returns this header for a transaction of the given cluster. */
     public TransactionHeader withCluster(@Nullable String owner) {
         return new TransactionHeader(
-                transaction, timeLeft, branch, redirectsReported, prepare, passedOnBy, acceptsCompactBranches, owner);
+                transaction,
+                timeLeft,
+                branch,
+                redirectsReported,
+                prepare,
+                passedOnBy,
+                acceptsCompactBranches,
+                owner,
+                locked);
+    }
+
+    /** Returns this header for a transaction that does or does not hold locks. */
+    public TransactionHeader withLocked(boolean holdsLocks) {
+        return new TransactionHeader(
+                transaction,
+                timeLeft,
+                branch,
+                redirectsReported,
+                prepare,
+                passedOnBy,
+                acceptsCompactBranches,
+                cluster,
+                holdsLocks);
     }
 
     /** Returns this header with the given prepare mode. */
     public TransactionHeader withPrepare(PrepareMode wanted) {
         return new TransactionHeader(
-                transaction, timeLeft, branch, redirectsReported, wanted, passedOnBy, acceptsCompactBranches, cluster);
+                transaction,
+                timeLeft,
+                branch,
+                redirectsReported,
+                wanted,
+                passedOnBy,
+                acceptsCompactBranches,
+                cluster,
+                locked);
     }
 
     /** Returns this header as forwarded by the given instance, with the remaining timeout. */
     public TransactionHeader passedOn(String instance, Duration left) {
         return new TransactionHeader(
-                transaction, left, branch, redirectsReported, prepare, instance, acceptsCompactBranches, cluster);
+                transaction,
+                left,
+                branch,
+                redirectsReported,
+                prepare,
+                instance,
+                acceptsCompactBranches,
+                cluster,
+                locked);
     }
 
     /** The field value. */
@@ -116,7 +167,7 @@ public record TransactionHeader(
                 + (prepare == PrepareMode.ON_RETURN ? "" : ";" + PREPARE + "=" + prepare.wireName())
                 + (passedOnBy == null ? "" : ";" + PASSED_ON + "=" + StructuredField.quote(passedOnBy))
                 + (acceptsCompactBranches ? ";" + BRANCHES + "=" + COMPACT : "")
-                + ClusterParameter.format(cluster);
+                + ClusterParameter.format(cluster) + (locked ? ";" + LOCKS + "=" + HELD : "");
     }
 
     /**
@@ -146,7 +197,8 @@ public record TransactionHeader(
                         : PrepareMode.ON_RETURN,
                 parameters.get(PASSED_ON) instanceof CharSequence instance ? instance.toString() : null,
                 isText(parameters.get(BRANCHES), COMPACT),
-                ClusterParameter.parse(parameters));
+                ClusterParameter.parse(parameters),
+                isText(parameters.get(LOCKS), HELD));
     }
 
     /** Whether a parameter has the expected value, as a token or as a string. */

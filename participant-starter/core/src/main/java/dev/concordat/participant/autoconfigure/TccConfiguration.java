@@ -1,10 +1,13 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
+import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.tcc.TccMeters;
 import dev.concordat.participant.internal.tcc.TccMethods;
 import dev.concordat.participant.internal.tcc.TccPostProcessor;
@@ -80,7 +83,22 @@ class TccConfiguration {
                         creates,
                         context.getBean(DataSourceExamination.class)::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
+                guards(context),
                 context.getBean(FenceProperties.class).retention().orElse(null));
+    }
+
+    private static LockGuards guards(ApplicationContext context) {
+        return new LockGuards(
+                branch -> {
+                    Clusters clusters = context.getBean(Clusters.class);
+                    String id = branch.cluster();
+                    return (id == null
+                                    ? clusters.defaultCluster()
+                                    : clusters.find(id).orElseThrow())
+                            .client();
+                },
+                context.getBean(ResourceRouter.class),
+                context.getBean(Identity.class).participant());
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -56,6 +56,7 @@ final class EnlistedCall implements OutgoingCall {
         return new TransactionHeader(scope.transaction(), scope.timeLeft(), branch)
                 .withPrepare(scope.prepare())
                 .withCompactBranches()
+                .withLocked(scope.hasLocked())
                 .withCluster(scope.cluster().parameter());
     }
 

@@ -2,14 +2,20 @@ package dev.concordat.verification.locks;
 
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.tcc.TccBranch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpStatus;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.web.bind.annotation.RequestParam;
+import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
 
@@ -22,7 +28,10 @@ class Ledger {
 
     private final JdbcTemplate jdbc;
 
-    Ledger(JdbcTemplate jdbc) {
+    private final RestClient http;
+
+    Ledger(JdbcTemplate jdbc, RestClient http) {
+        this.http = http;
         this.jdbc = jdbc;
     }
 
@@ -35,6 +44,37 @@ class Ledger {
     @Transactional
     public void add(@PathVariable int id) {
         jdbc.update("update account set balance = balance + 1 where id = ?", id);
+    }
+
+    /** Adds 1 immediately. The cancel is slow, so that a holder that does not wait for it sees the try. */
+    @PostMapping("/try/{id}")
+    @TccBranch(name = "add", cancel = "subtract")
+    public void tryAdd(@PathVariable int id) {
+        add(id);
+    }
+
+    @PostMapping("/lock-in-try/{id}")
+    @TccBranch(name = "lock-and-add", cancel = "subtract")
+    public void lockInTry(@PathVariable int id) {
+        GlobalTransactionContext.lock("customer:" + id);
+        add(id);
+    }
+
+    @TccBranch(name = "nothing", cancel = "undoNothing")
+    public void tryNothing() {}
+
+    void undoNothing() {}
+
+    /** Fails after a nested call, whose branches a commit then leaves out. */
+    @PostMapping("/fail-after")
+    @ResponseStatus(HttpStatus.CONFLICT)
+    public void failAfter(@RequestParam String url) {
+        http.post().uri(url).retrieve().toBodilessEntity();
+    }
+
+    void subtract(int id) {
+        LockSupport.parkNanos(Duration.ofMillis(100).toNanos());
+        jdbc.update("update account set balance = balance - 1 where id = ?", id);
     }
 
     @GetMapping("/balance/{id}")

@@ -18,16 +18,22 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.web.client.RestClient;
 
-/** Three {@link Ledger} services with a database each. The first one is the initiator. */
+/** Several {@link Ledger} services with a database each. The first one is the initiator. */
 final class Ledgers implements AutoCloseable {
 
     final ExecutorService threads = Executors.newCachedThreadPool();
 
-    private final List<ConfigurableApplicationContext> services =
-            IntStream.range(0, 3).mapToObj(Ledgers::start).toList();
+    private final List<ConfigurableApplicationContext> services;
     private final AtomicInteger accounts = new AtomicInteger();
 
-    /** Injects one instance into all test classes of a run. */
+    /** Starts the services {@code name-0}, {@code name-1} and so on. */
+    Ledgers(String name, int count, Map<String, String> further) {
+        this.services = IntStream.range(0, count)
+                .mapToObj(number -> start(name, number, further))
+                .toList();
+    }
+
+    /** Injects one instance with three services into all test classes of a run. */
     static final class Shared implements ParameterResolver {
 
         @Override
@@ -39,14 +45,14 @@ final class Ledgers implements AutoCloseable {
         public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
             return context.getRoot()
                     .getStore(ExtensionContext.Namespace.GLOBAL)
-                    .computeIfAbsent(Ledgers.class, type -> new Ledgers());
+                    .computeIfAbsent(Ledgers.class, type -> new Ledgers("ledger", 3, Map.of()));
         }
     }
 
-    private static ConfigurableApplicationContext start(int number) {
-        Database database = Site.shared().createDatabase("ledger_" + number);
+    private static ConfigurableApplicationContext start(String name, int number, Map<String, String> further) {
+        Database database = Site.shared().createDatabase(name + "_" + number);
         Site.execute(database, Ledger.SCHEMA);
-        Map<String, String> settings = Applications.settings("ledger-" + number, database);
+        Map<String, String> settings = Applications.settings(name + "-" + number, database);
         settings.put("spring.main.web-application-type", "servlet");
         settings.put("server.address", "127.0.0.1");
         settings.put("server.port", "0");
@@ -57,6 +63,7 @@ final class Ledgers implements AutoCloseable {
         settings.put("concordat.participant.lock-timeout", "1m");
         settings.put("concordat.locks.max-wait", "1m");
         settings.put("concordat.timeout", "2m");
+        settings.putAll(further);
         return Applications.start(settings, Ledger.class);
     }
 
@@ -92,7 +99,7 @@ final class Ledgers implements AutoCloseable {
                 .body(Integer.class));
     }
 
-    private String url(int service) {
+    String url(int service) {
         return "http://127.0.0.1:" + services.get(service).getEnvironment().getProperty("local.server.port");
     }
 

@@ -43,6 +43,7 @@ public final class BranchRegistry {
     private Runnable opening = () -> {};
     private int standing;
     private boolean decisionRequired;
+    private volatile boolean locked;
     private boolean sealed;
 
     private BranchRegistry(@Nullable BranchId own, ParticipantName self, boolean toleratesLostCalls) {
@@ -275,6 +276,7 @@ public final class BranchRegistry {
     public synchronized void answered(BranchId call, BranchesHeader header) {
         CallResponses.checkBelow(call, header);
         close(call, new Answered());
+        noteLocks(header);
         standing += responses.succeeded(header);
     }
 
@@ -287,7 +289,16 @@ public final class BranchRegistry {
     public synchronized void failed(BranchId call, BranchesHeader header) {
         CallResponses.checkBelow(call, header);
         close(call, new Answered());
+        noteLocks(header);
         responses.failed(header);
+    }
+
+    private void noteLocks(BranchesHeader header) {
+        for (BranchesHeader.Entry entry : header.branches()) {
+            if (entry.isLocked()) {
+                markLocked();
+            }
+        }
     }
 
     /** Records that a call ended without a usable response. */
@@ -317,6 +328,16 @@ public final class BranchRegistry {
      */
     public synchronized void requireDecision() {
         decisionRequired = true;
+    }
+
+    /** Records that a transaction lock was acquired in this context. The response reports it to the caller. */
+    public void markLocked() {
+        locked = true;
+    }
+
+    /** Whether this context, or a call that it made, has acquired a transaction lock. */
+    public boolean hasLocked() {
+        return locked;
     }
 
     /** Marks the transaction rollback-only. The first reason is kept. */
@@ -388,7 +409,7 @@ public final class BranchRegistry {
                         ? missingWork.describe(missing)
                         : cause.detail())
                 .orElse(null);
-        return new BranchReport(own, list()).ofSuccess(refusal);
+        return new BranchReport(own, list(), locked).ofSuccess(refusal);
     }
 
     /** Returns this context's local branches that are prepared. */
@@ -407,7 +428,7 @@ public final class BranchRegistry {
      */
     public synchronized BranchesHeader reportFailure(Collection<BranchId> gone) {
         seal();
-        return new BranchReport(own, list()).ofFailure(gone);
+        return new BranchReport(own, list(), locked).ofFailure(gone);
     }
 
     /** Seals the registry and determines how the initiator completes the transaction. */

@@ -6,16 +6,19 @@ import dev.concordat.protocol.BranchesHeader.Entry;
 import dev.concordat.protocol.Vote;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Builds the branch list header with which a participant responds to its caller.
  *
  * @param own the branch that the call runs in; null for an initiator
+ * @param locked whether the call has acquired a transaction lock
  */
-record BranchReport(@Nullable BranchId own, BranchList list) {
+record BranchReport(@Nullable BranchId own, BranchList list, boolean locked) {
 
     private static final String LEFT_OUT_SUFFIX = ".x";
+    private static final String LOCKED_SUFFIX = ".l";
 
     /** Returns the header of a successful response; {@code refusal} is the reason why the call cannot commit, if any. */
     BranchesHeader ofSuccess(@Nullable String refusal) {
@@ -27,7 +30,7 @@ record BranchReport(@Nullable BranchId own, BranchList list) {
         } else if (list.hasUnlisted() && entries.stream().allMatch(entry -> entry.vote() == Vote.READ_ONLY)) {
             noteLeftOut(entries);
         }
-        return new BranchesHeader(entries);
+        return header(entries);
     }
 
     /** Returns the header of an error response, without the branches in {@code gone}. */
@@ -36,14 +39,26 @@ record BranchReport(@Nullable BranchId own, BranchList list) {
         if (entries.isEmpty() && list.hasUnnamed()) {
             noteLeftOut(entries);
         }
+        return header(entries);
+    }
+
+    private BranchesHeader header(List<Entry> entries) {
+        if (locked) {
+            unusedId(LOCKED_SUFFIX).ifPresent(id -> entries.add(Entry.locked(id, list.self())));
+        }
         return new BranchesHeader(entries);
     }
 
     /** Without the notice, an initiator that knows no branch would request no decision, and the locks would wait for the timeout. */
     private void noteLeftOut(List<Entry> entries) {
-        // A callee names its branches with numbers and with tags, which are longer.
-        if (own != null && own.value().length() + LEFT_OUT_SUFFIX.length() <= BranchId.MAX_LENGTH) {
-            entries.add(Entry.leftOut(new BranchId(own.value() + LEFT_OUT_SUFFIX), list.self()));
-        }
+        unusedId(LEFT_OUT_SUFFIX).ifPresent(id -> entries.add(Entry.leftOut(id, list.self())));
+    }
+
+    /** A callee names its branches with numbers and with tags, which are longer than the suffix. */
+    private Optional<BranchId> unusedId(String suffix) {
+        return Optional.ofNullable(own)
+                .map(id -> id.value() + suffix)
+                .filter(id -> id.length() <= BranchId.MAX_LENGTH)
+                .map(BranchId::new);
     }
 }

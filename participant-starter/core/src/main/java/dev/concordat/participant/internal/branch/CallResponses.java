@@ -31,6 +31,9 @@ final class CallResponses {
                 leftOutBelow = true;
                 continue;
             }
+            if (entry.isLocked()) {
+                continue;
+            }
             Vote vote = entry.vote();
             writers += vote == Vote.READ_ONLY ? 0 : 1;
             if (vote == null) {

@@ -44,6 +44,7 @@ public final class CoordinatorClient {
     private static final int OK = 200;
     private static final int BAD_REQUEST = 400;
     private static final int NOT_FOUND = 404;
+    private static final int TOO_LARGE = 413;
     private static final Duration PAUSE = Duration.ofMillis(50);
 
     private final CoordinatorTransport transport;
@@ -203,6 +204,11 @@ public final class CoordinatorClient {
                     reason,
                     branches.stream().map(CoordinatorClient::withoutInstance).toList()));
             reply = transport.post(path(transaction, "abort"), older, headers, Budget.of(budget));
+        } else if (!branches.isEmpty()
+                && reply instanceof RequestResult.Answered answered
+                && answered.status() == TOO_LARGE) {
+            // The list and the enlisted branches exceed the limit together. Recovery rolls back the listed ones.
+            return abort(transaction, reason, List.of(), headers, budget);
         }
         return CommitReply.of(reply, this::decision);
     }

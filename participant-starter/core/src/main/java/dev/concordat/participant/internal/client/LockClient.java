@@ -1,7 +1,7 @@
 package dev.concordat.participant.internal.client;
 
 import dev.concordat.participant.internal.request.RequestResult;
-import dev.concordat.protocol.DeadlockView;
+import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ProblemType;
 import dev.concordat.protocol.TimedLockRequest;
@@ -59,6 +59,12 @@ public final class LockClient {
             TransactionId transaction, Duration maxWait, Function<@Nullable Duration, TransactionLocksRequest> request)
             throws InterruptedException {
         return put("/v1/transactions/" + transaction + "/locks", maxWait, request);
+    }
+
+    /** Enlists a branch in a transaction that a lock request has begun. */
+    public Reply enlist(TransactionId transaction, BranchRequest branch) {
+        return reply(
+                transport.send("POST", "/v1/transactions/" + transaction + "/branches", json.write(branch), BUDGET));
     }
 
     /** Acquires a timed lock. */

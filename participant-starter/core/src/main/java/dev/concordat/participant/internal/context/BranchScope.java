@@ -52,7 +52,7 @@ public final class BranchScope {
     private final WeakReference<BranchScope> mark = new WeakReference<>(this);
     private volatile boolean hasRead;
     private volatile TransactionLocks locks = TransactionLocks.UNAVAILABLE;
-    private volatile boolean hasLocked;
+    private volatile boolean lockedByCaller;
 
     /** Creates a scope whose participants prepare when their calls return. */
     public BranchScope(TransactionId transaction, BranchRegistry registry, Duration timeLeft, LongSupplier nanos) {
@@ -225,12 +225,17 @@ public final class BranchScope {
             throw rejectWrite("it requested the lock " + names, null);
         }
         locks.acquire(this, names, maxWait);
-        hasLocked = true;
+        registry.markLocked();
     }
 
-    /** Whether this scope has acquired a transaction lock. */
+    /** Records that the transaction held a lock when this call began. */
+    public void markLockedByCaller() {
+        lockedByCaller = true;
+    }
+
+    /** Whether the transaction has acquired a lock: in this scope, in a call that has returned to it, or before its own call. */
     public boolean hasLocked() {
-        return hasLocked;
+        return lockedByCaller || registry.hasLocked();
     }
 
     /** Returns when participants prepare. */

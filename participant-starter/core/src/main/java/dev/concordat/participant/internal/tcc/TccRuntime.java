@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
@@ -55,6 +56,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             Consumer<ParticipantResource> registry,
             TccSchema schema,
             DeferredCallbacks callbacks,
+            LockGuards guards,
             @Nullable Duration retention) {}
 
     /** Receives each failure of a handler, which is {@code confirm} or {@code cancel}. */
@@ -93,7 +95,14 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 .enlister()
                 .enlist(resource, "the TCC branch '" + method.name() + "'")
                 .orElseThrow()) {
-            return new TccTry(method, resource, values, enlistment, call).run();
+            return new TccTry(
+                            method,
+                            resource,
+                            values,
+                            enlistment,
+                            call,
+                            participant(method).guards())
+                    .run();
         }
     }
 
@@ -117,6 +126,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 managers.resourceName(method),
                 name -> new TccResource(name, database, handlers, new TccScan(database, participant.callbacks())));
         participant.registry().accept(resource);
+        participant.registry().accept(participant.guards());
         byMethod.put(method.name(), resource);
         return resource;
     }

@@ -1,7 +1,9 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.TccCalls;
+import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import dev.concordat.participant.spi.Enlistment;
 import org.aopalliance.intercept.MethodInvocation;
@@ -19,9 +21,19 @@ final class TccTry {
     private final TccValues values;
     private final Enlistment enlistment;
     private final MethodInvocation call;
+    private final LockGuards guards;
+    private final BranchScope scope = BranchScope.current().orElseThrow();
+    private boolean guarded;
     private boolean mayHaveCommitted;
 
-    TccTry(TccMethod method, TccResource resource, TccValues values, Enlistment enlistment, MethodInvocation call) {
+    TccTry(
+            TccMethod method,
+            TccResource resource,
+            TccValues values,
+            Enlistment enlistment,
+            MethodInvocation call,
+            LockGuards guards) {
+        this.guards = guards;
         this.method = method;
         this.resource = resource;
         this.database = resource.database();
@@ -38,6 +50,7 @@ final class TccTry {
                 throw refused("its database cannot store TCC records. Use PostgreSQL, MySQL or MariaDB");
             }
             String arguments = values.writeArguments(method, call.getArguments());
+            guardIfLocked();
             result = method.external() ? external(arguments) : local(arguments);
         } catch (Throwable e) {
             if (!mayHaveCommitted) {
@@ -55,6 +68,8 @@ final class TccTry {
         return database.<@Nullable Object, Throwable>asTry(definition(), status -> {
             insert(State.TRIED, arguments);
             Object result = proceed(status);
+            // The method itself may have acquired the first lock.
+            guardIfLocked();
             mayHaveCommitted = true;
             return result;
         });
@@ -75,6 +90,13 @@ final class TccTry {
             database.store().setTried(enlistment.branch(), null);
             return proceed(status);
         });
+    }
+
+    private void guardIfLocked() {
+        if (!guarded && scope.hasLocked()) {
+            guards.enlist(enlistment.branch());
+            guarded = true;
+        }
     }
 
     private void insert(State state, String arguments) {

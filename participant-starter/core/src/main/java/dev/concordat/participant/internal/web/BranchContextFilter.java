@@ -143,6 +143,9 @@ public final class BranchContextFilter extends OncePerRequestFilter {
         BranchScope scope = new BranchScope(
                 header.transaction(), registry, header.timeLeft(), System::nanoTime, header.prepare(), cluster);
         scope.useLocks(locks);
+        if (header.locked()) {
+            scope.markLockedByCaller();
+        }
         String refusal = refusals.apply(scope);
         if (refusal != null) {
             response.setHeader(BranchesHeader.NAME, "");

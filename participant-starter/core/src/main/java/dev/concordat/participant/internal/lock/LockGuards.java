@@ -1,0 +1,135 @@
+package dev.concordat.participant.internal.lock;
+
+import dev.concordat.participant.BranchRefusedException;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.ResourceTag;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
+
+/**
+ * Keeps a transaction's locks held until its TCC branches are confirmed or cancelled (R11).
+ *
+ * <p>A try is visible as soon as it commits, but a decision lists its branch only if the initiator reports it: an abort by a
+ * deadline or a deadlock does not, nor does a commit that leaves out a failed call. So a <em>guard</em> branch is enlisted
+ * before the try, and acknowledges the decision only once the try is either part of a commit or cancelled. The TCC branch itself
+ * cannot be enlisted, because a commit includes every enlisted branch. A guard stores nothing: its id contains that of its
+ * TCC branch. Thread-safe.
+ */
+public final class LockGuards implements ParticipantResource {
+
+    private static final String NAME = "guard";
+    private static final String SUFFIX = "." + ResourceTag.of(NAME);
+    private static final Duration BUDGET = Duration.ofSeconds(2);
+
+    private final Function<BranchKey, CoordinatorClient> coordinators;
+    private final OrderHandler orders;
+    private final ParticipantName participant;
+
+    /** Creates the guards of a service; {@code coordinators} returns the client of a branch's cluster. */
+    public LockGuards(
+            Function<BranchKey, CoordinatorClient> coordinators, OrderHandler orders, ParticipantName participant) {
+        this.coordinators = coordinators;
+        this.orders = orders;
+        this.participant = participant;
+    }
+
+    /**
+     * Enlists the guard of a branch whose try is about to run.
+     *
+     * @throws BranchRefusedException if the coordinators do not confirm it, as after an abort that has released the locks
+     */
+    public void enlist(BranchKey guarded) {
+        String id = guarded.branch().value() + SUFFIX;
+        if (id.length() > BranchId.MAX_LENGTH) {
+            throw refused(guarded, "its id is too long. Flatten the call chain");
+        }
+        LockClient.Reply reply = coordinators
+                .apply(guarded)
+                .locks()
+                .enlist(
+                        guarded.transaction(),
+                        new BranchRequest(id, participant.value(), Vote.PREPARED.wireName(), null));
+        if (!reply.isOk()) {
+            throw refused(guarded, reply.problem() + ": " + reply.detail());
+        }
+    }
+
+    private static BranchRefusedException refused(BranchKey guarded, String reason) {
+        return new BranchRefusedException(
+                guarded.transaction(),
+                "the TCC branch " + guarded.branch()
+                        + " did not run, because it could not be tied to the transaction's locks: " + reason,
+                null);
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public VoteOutcome vote(BranchKey guard) {
+        return VoteOutcome.prepared();
+    }
+
+    @Override
+    public CommitOutcome commit(BranchKey guard) {
+        Outcome outcome = outcomeOf(guarded(guard));
+        if (outcome == Outcome.PENDING) {
+            return CommitOutcome.retry("the coordinators did not return the outcome of the guarded branch");
+        }
+        // A branch that the commit lists gets an order of its own.
+        RollbackOutcome rest = outcome == Outcome.COMMIT ? RollbackOutcome.done() : rollback(guard);
+        return rest.result() == AbortResult.DONE
+                ? CommitOutcome.done()
+                : CommitOutcome.retry(String.valueOf(rest.detail()));
+    }
+
+    private Outcome outcomeOf(BranchKey branch) {
+        Inquiry inquiry =
+                new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
+        return coordinators
+                .apply(branch)
+                .outcomes(List.of(inquiry), BUDGET)
+                .flatMap(response -> response.outcomes().stream().findFirst())
+                .map(found -> Outcome.fromWire(found.outcome()))
+                .orElse(Outcome.PENDING);
+    }
+
+    @Override
+    public RollbackOutcome rollback(BranchKey guard) {
+        OrderResult cancel = orders.carryOut(Order.ABORT, guarded(guard));
+        return cancel.result() == AbortResult.DONE
+                ? RollbackOutcome.done()
+                : RollbackOutcome.retry(String.valueOf(cancel.detail()));
+    }
+
+    private static BranchKey guarded(BranchKey guard) {
+        String id = guard.branch().value();
+        return guard.withBranch(new BranchId(id.substring(0, id.length() - SUFFIX.length())));
+    }
+
+    /** The coordinators know every guard, so none is in doubt. */
+    @Override
+    public List<PreparedBranch> inDoubt() {
+        return List.of();
+    }
+}
