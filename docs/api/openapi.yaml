@@ -1219,6 +1219,8 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/Hold"
+        after:
+          type: string
     DeadlockView:
       type: object
       properties:
@@ -1240,6 +1242,8 @@ components:
           type: array
           items:
             $ref: "#/components/schemas/DeadlockView"
+        receipt:
+          type: string
     BeginRequest:
       type: object
       properties:

@@ -6,13 +6,23 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Wire record: body of {@code POST /v1/waits}, the current lock waits in one database of an instance. It replaces the
- * previous report of the same {@code instance}, which observes its next waits only after the response.
+ * previous report of the same {@code instance}.
  *
  * @param instance identifies the reporter within its participant
  * @param waits the statements that have been blocked for a while
  * @param holds the local transactions that have been open for a while and are not prepared
+ * @param after the latest {@linkplain WaitsResponse#receipt() receipt} that the instance had before it observed these waits, or
+ *     {@link #NO_RECEIPT}. Without it, the leader assumes that they were observed after the previous report arrived
  */
-public record WaitsRequest(String participant, String instance, List<Wait> waits, List<Hold> holds) {
+public record WaitsRequest(
+        String participant,
+        String instance,
+        List<Wait> waits,
+        List<Hold> holds,
+        @Nullable String after) {
+
+    /** The value of {@code after} until the first response. */
+    public static final String NO_RECEIPT = "none";
 
     /** The path of the request. */
     public static final String PATH = "/v1/waits";

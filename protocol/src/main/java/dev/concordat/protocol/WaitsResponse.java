@@ -7,5 +7,6 @@ import java.util.List;
  *
  * @param aborted the victims that have a wait in the report; the instance cancels their statements
  * @param deadlocks the deadlock of each victim
+ * @param receipt names the moment of this response, for the {@code after} of the next report
  */
-public record WaitsResponse(List<String> aborted, List<DeadlockView> deadlocks) {}
+public record WaitsResponse(List<String> aborted, List<DeadlockView> deadlocks, String receipt) {}

@@ -10,6 +10,7 @@ import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.UUID;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
@@ -22,7 +23,12 @@ class DeadlockConfiguration {
 
     @Bean
     DeadlockDetector deadlockDetector(LogAccess log, AppliedFeed feed, InstantSource clock, MeterRegistry meters) {
-        DeadlockDetector detector = new DeadlockDetector(log::applied, log::apply, clock, System::nanoTime);
+        DeadlockDetector detector = new DeadlockDetector(
+                log::applied,
+                log::apply,
+                clock,
+                System::nanoTime,
+                UUID.randomUUID().toString());
         feed.subscribe(detector);
         FunctionCounter.builder(CoordinatorMetric.DEADLOCKS.getName(), detector, DeadlockDetector::broken)
                 .description(CoordinatorMetric.DEADLOCKS.description())

@@ -12,7 +12,6 @@ import io.swagger.v3.oas.annotations.Operation;
 import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -43,8 +42,9 @@ final class DeadlockController {
             throw Problem.FORBIDDEN.because(
                     "A participant may report only its own waits: send the token or certificate that has its name.");
         }
-        List<DeadlockView> deadlocks = send(request).items();
-        return new WaitsResponse(deadlocks.stream().map(DeadlockView::victim).toList(), deadlocks);
+        DeadlockDetector.Findings found = send(request);
+        return new WaitsResponse(
+                found.deadlocks().stream().map(DeadlockView::victim).toList(), found.deadlocks(), found.receipt());
     }
 
     @GetMapping("/v1/deadlocks")
@@ -55,10 +55,10 @@ final class DeadlockController {
             description = "The last 100 that the current leader has broken since it started, newest first.")
     @ApiResponse(responseCode = "200", description = "the deadlocks")
     DeadlocksView recent() {
-        return send(null);
+        return new DeadlocksView(send(null).deadlocks());
     }
 
-    private DeadlocksView send(@Nullable WaitsRequest report) {
+    private DeadlockDetector.Findings send(@Nullable WaitsRequest report) {
         return leader.send(new LeaderDeadlocks.Relayed(report))
                 .orElseThrow(() ->
                         Problem.UNAVAILABLE.because("No leader that detects deadlocks could be reached: try again."));

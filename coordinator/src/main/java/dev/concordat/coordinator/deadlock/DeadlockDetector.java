@@ -8,6 +8,7 @@ import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Effect;
 import dev.concordat.coordinator.transaction.Reply;
+import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.DeadlockView;
 import dev.concordat.protocol.TransactionId;
@@ -19,6 +20,7 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
@@ -38,6 +40,9 @@ final class DeadlockDetector implements AppliedListener {
     private static final Logger LOGGER = LoggerFactory.getLogger(DeadlockDetector.class);
     private static final int RECENT = 100;
 
+    /** What precedes the cycle in the timeline of a victim. */
+    private static final String LOGGED_CYCLE = AbortReason.DEADLOCK.wireName() + ": ";
+
     /** Longer than a victim's instances need to report again. */
     private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
 
@@ -52,7 +57,7 @@ final class DeadlockDetector implements AppliedListener {
     /** Held during a round of detection, so that one victim is chosen at a time. */
     private final ReentrantLock round = new ReentrantLock();
 
-    private final WaitGraph graph = new WaitGraph();
+    private final WaitGraph graph;
     private final Map<String, Victim> victims = new LinkedHashMap<>();
     private final Deque<DeadlockView> recent = new ArrayDeque<>();
     private final AtomicLong broken = new AtomicLong();
@@ -60,8 +65,16 @@ final class DeadlockDetector implements AppliedListener {
 
     private record Victim(DeadlockView deadlock, long nanos) {}
 
+    /** Deadlocks, and the receipt for the next report. */
+    record Findings(List<DeadlockView> deadlocks, String receipt) {}
+
     DeadlockDetector(
-            Supplier<CoordinatorState> state, Function<Command, Reply> log, InstantSource clock, LongSupplier nanos) {
+            Supplier<CoordinatorState> state,
+            Function<Command, Reply> log,
+            InstantSource clock,
+            LongSupplier nanos,
+            String epoch) {
+        this.graph = new WaitGraph(epoch);
         this.state = state;
         this.log = log;
         this.clock = clock;
@@ -73,7 +86,7 @@ final class DeadlockDetector implements AppliedListener {
     }
 
     /** Adds a report, and returns the deadlocks whose victims have a wait in it. */
-    List<DeadlockView> report(WaitsRequest request) {
+    Findings report(WaitsRequest request) {
         locked(() -> {
             graph.add(request, nanos.getAsLong());
             return request;
@@ -82,16 +95,37 @@ final class DeadlockDetector implements AppliedListener {
             detect(victim ->
                     request.waits().stream().anyMatch(wait -> wait.transaction().equals(victim.value())));
         }
-        return locked(() -> request.waits().stream()
-                .flatMap(wait -> Stream.ofNullable(victims.get(wait.transaction())))
-                .map(Victim::deadlock)
-                .distinct()
-                .toList());
+        return locked(() -> new Findings(
+                request.waits().stream()
+                        .map(WaitsRequest.Wait::transaction)
+                        .distinct()
+                        .flatMap(waiter -> deadlockOf(waiter).stream())
+                        .toList(),
+                graph.receipt()));
+    }
+
+    /** The log also has the victims of earlier leaders, and those whose abort was written but reported as failed. */
+    private Optional<DeadlockView> deadlockOf(String waiter) {
+        Victim known = victims.get(waiter);
+        if (known != null) {
+            return Optional.of(known.deadlock());
+        }
+        return state.get().table().find(new TransactionId(waiter)) instanceof Decided decided
+                ? decided.timeline().events().stream()
+                        .filter(event -> event.kind() == TransactionEvent.Kind.ABORT_DECIDED)
+                        .flatMap(event -> Stream.ofNullable(event.detail()))
+                        .filter(detail -> detail.startsWith(LOGGED_CYCLE))
+                        .map(detail -> new DeadlockView(
+                                waiter,
+                                detail.substring(LOGGED_CYCLE.length()),
+                                decided.decidedAt().instant()))
+                        .findFirst()
+                : Optional.empty();
     }
 
     /** Returns the latest deadlocks that this node has broken, newest first. */
-    List<DeadlockView> recent() {
-        return locked(() -> List.copyOf(recent));
+    Findings recent() {
+        return locked(() -> new Findings(List.copyOf(recent), graph.receipt()));
     }
 
     long broken() {

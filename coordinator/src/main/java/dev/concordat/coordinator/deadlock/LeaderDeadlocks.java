@@ -1,7 +1,7 @@
 package dev.concordat.coordinator.deadlock;
 
+import dev.concordat.coordinator.deadlock.DeadlockDetector.Findings;
 import dev.concordat.coordinator.log.LeaderRelay;
-import dev.concordat.protocol.DeadlocksView;
 import dev.concordat.protocol.WaitsRequest;
 import java.io.IOException;
 import java.time.Duration;
@@ -30,13 +30,13 @@ final class LeaderDeadlocks {
     }
 
     /** Returns the leader's response; empty if it cannot be reached. */
-    Optional<DeadlocksView> send(Relayed request) {
+    Optional<Findings> send(Relayed request) {
         if (detector.leads()) {
             return Optional.of(handle(request));
         }
         try {
             byte[] response = relay.send(json.writeValueAsBytes(request), TIMEOUT);
-            return response.length == 0 ? Optional.empty() : Optional.of(json.readValue(response, DeadlocksView.class));
+            return response.length == 0 ? Optional.empty() : Optional.of(json.readValue(response, Findings.class));
         } catch (IOException unreachable) {
             return Optional.empty();
         } catch (InterruptedException stopping) {
@@ -50,7 +50,7 @@ final class LeaderDeadlocks {
         return detector.leads() ? json.writeValueAsBytes(handle(json.readValue(request, Relayed.class))) : new byte[0];
     }
 
-    private DeadlocksView handle(Relayed request) {
-        return new DeadlocksView(request.report() == null ? detector.recent() : detector.report(request.report()));
+    private Findings handle(Relayed request) {
+        return request.report() == null ? detector.recent() : detector.report(request.report());
     }
 }

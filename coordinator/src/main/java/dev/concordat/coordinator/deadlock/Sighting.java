@@ -3,11 +3,11 @@ package dev.concordat.coordinator.deadlock;
 /**
  * The period in which a wait has certainly existed, in the order in which reports arrived.
  *
- * <p>A report shows a moment between the arrival of its predecessor and its own. So a wait that two consecutive reports
- * show existed when the first of them arrived, however long either was delayed.
+ * <p>A wait began before its first report arrived, and still existed after the leader issued the receipt that its latest
+ * report repeats. Both hold however reports are delayed or duplicated.
  *
  * @param from the first report that showed the wait
- * @param until the last report before the latest; less than {@code from} while there has been only one
+ * @param until the receipt of the latest report; less than {@code from} until one was observed after the first had arrived
  */
 record Sighting(long from, long until) {
 

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +32,30 @@ final class WaitGraph {
     static final Duration MAX_AGE = Duration.ofSeconds(1);
 
     private static final int MAX_SOURCES = 10_000;
+    private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
 
     private final Map<String, Report> reports = new LinkedHashMap<>();
     private Map<LockWait, Long> lockWaits = Map.of();
+    private final String receiptPrefix;
     private long sequence;
 
-    /** The latest report of a source, with the sequence number at which each of its items was first reported. */
+    /** Creates an empty graph; {@code epoch} distinguishes its receipts from those of other nodes and processes. */
+    WaitGraph(String epoch) {
+        this.receiptPrefix = epoch + ":";
+    }
+
+    /**
+     * The latest report of a source, with the sequence number at which each of its items was first reported.
+     *
+     * @param observedAfter a sequence number that had been reached before the items were observed
+     */
     private record Report(
-            String participant, Map<Wait, Long> waits, Map<Hold, Long> holds, long previous, long latest, long nanos) {}
+            String participant,
+            Map<Wait, Long> waits,
+            Map<Hold, Long> holds,
+            long observedAfter,
+            long latest,
+            long nanos) {}
 
     private record Holder(TransactionId transaction, Sighting seen) {}
 
@@ -58,9 +75,22 @@ final class WaitGraph {
                         request.participant(),
                         since(request.waits(), before == null ? Map.of() : before.waits()),
                         since(request.holds(), before == null ? Map.of() : before.holds()),
-                        before == null ? 0 : before.latest(),
+                        observedAfter(request.after(), before),
                         sequence,
                         nanos));
+    }
+
+    /** Returns a name for this moment. A report that repeats it was observed later, however it was delayed or duplicated. */
+    String receipt() {
+        return receiptPrefix + sequence;
+    }
+
+    private long observedAfter(@Nullable String receipt, @Nullable Report before) {
+        if (receipt == null) {
+            return before == null ? 0 : before.latest();
+        }
+        String number = receipt.startsWith(receiptPrefix) ? receipt.substring(receiptPrefix.length()) : "";
+        return NUMBER.matcher(number).matches() ? Math.min(sequence, Long.parseLong(number)) : 0;
     }
 
     private <T> Map<T, Long> since(List<T> items, Map<T, Long> before) {
@@ -92,7 +122,7 @@ final class WaitGraph {
                 wait.waiter(), wait.holder(), "the lock '" + wait.lock() + "'", false, new Sighting(from, sequence))));
         Map<String, Holder> sessions = sessions();
         reports.values().forEach(report -> report.waits()
-                .forEach((wait, from) -> edge(report, wait, new Sighting(from, report.previous()), sessions)
+                .forEach((wait, from) -> edge(report, wait, new Sighting(from, report.observedAfter()), sessions)
                         .ifPresent(edges::add)));
         edges.removeIf(edge ->
                 edge.waiter().equals(edge.holder()) || isEnding.test(edge.waiter()) || isEnding.test(edge.holder()));
@@ -104,7 +134,8 @@ final class WaitGraph {
         reports.values().forEach(report -> report.holds()
                 .forEach((hold, from) -> sessions.put(
                         hold.server() + "/" + hold.pid(),
-                        new Holder(new TransactionId(hold.transaction()), new Sighting(from, report.previous())))));
+                        new Holder(
+                                new TransactionId(hold.transaction()), new Sighting(from, report.observedAfter())))));
         return sessions;
     }
 

@@ -29,7 +29,8 @@ final class WaitsReader implements BodyReaders {
                 fields.value("participant", ParticipantName::new).value(),
                 fields.text("instance", Texts.MAX_NAME),
                 limited(fields.optionalList("waits", WaitsReader::waiting)),
-                limited(fields.optionalList("holds", WaitsReader::hold)));
+                limited(fields.optionalList("holds", WaitsReader::hold)),
+                fields.optionalText("after", Texts.MAX_NAME));
     }
 
     private static WaitsRequest.Wait waiting(JsonFields fields) {

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class WaitGraphTest {
@@ -27,7 +28,7 @@ class WaitGraphTest {
     private static final TransactionId C = id(3);
     private static final TransactionId D = id(4);
 
-    private final WaitGraph graph = new WaitGraph();
+    private final WaitGraph graph = new WaitGraph("epoch");
     private final Set<TransactionId> ending = new HashSet<>();
     private List<LockWait> locks = List.of();
     private long now;
@@ -47,7 +48,7 @@ class WaitGraphTest {
     }
 
     private void report(String participant, Wait... waits) {
-        graph.add(new WaitsRequest(participant, "source", List.of(waits), List.of()), now);
+        graph.add(new WaitsRequest(participant, "source", List.of(waits), List.of(), null), now);
     }
 
     private List<TransactionId> victims() {
@@ -63,6 +64,23 @@ class WaitGraphTest {
         }
         reports.run();
         return victims();
+    }
+
+    @Test
+    void onlyAReceiptOfThisGraphFromAfterTheCycleClosedConfirmsAWait() {
+        String early = graph.receipt();
+        Consumer<String> repeat = receipt -> {
+            graph.add(new WaitsRequest("bank-a", "source", List.of(waits(A, B)), List.of(), receipt), now);
+            report("bank-b", waits(B, A));
+        };
+
+        for (String receipt : List.of(early, early, early, WaitsRequest.NO_RECEIPT, "other:99", "epoch:x")) {
+            repeat.accept(receipt);
+            assertThat(victims()).as(receipt).isEmpty();
+        }
+        repeat.accept(graph.receipt());
+
+        assertThat(victims()).containsExactly(B);
     }
 
     @Test
@@ -136,7 +154,8 @@ class WaitGraphTest {
         assertThat(victimsOnceConfirmed(() -> {
                     report("bank-a", forSession);
                     graph.add(
-                            new WaitsRequest("shop", "source", List.of(), List.of(new Hold(A.value(), "db", 42))), now);
+                            new WaitsRequest("shop", "source", List.of(), List.of(new Hold(A.value(), "db", 42)), null),
+                            now);
                 }))
                 .containsExactly(B);
     }

@@ -123,15 +123,15 @@ public final class LockClient {
     /**
      * Reports lock waits.
      *
-     * @return the deadlocks whose victims wait here; empty if the coordinators reject reports, as older versions do
+     * @return the response, which is one without news if no node responded; empty if the coordinators reject reports, as older versions do
      */
-    public Optional<List<DeadlockView>> report(WaitsRequest report) {
+    public Optional<WaitsResponse> report(WaitsRequest report) {
         RequestResult result = transport.send("POST", WaitsRequest.PATH, json.write(report), REPORT_BUDGET);
         if (!(result instanceof RequestResult.Answered answered)) {
-            return Optional.of(List.of());
+            return Optional.of(new WaitsResponse(List.of(), List.of(), WaitsRequest.NO_RECEIPT));
         }
         return answered.status() == 200
-                ? Optional.of(json.read(answered.body(), WaitsResponse.class).deadlocks())
+                ? Optional.of(json.read(answered.body(), WaitsResponse.class))
                 : Optional.empty();
     }
 }

@@ -50,6 +50,7 @@ public final class CoordinatorWaitReporter implements WaitReporter {
     private final class Reports implements Channel {
 
         private final String instance = UUID.randomUUID().toString();
+        private volatile String receipt = WaitsRequest.NO_RECEIPT;
         private volatile boolean inFlight;
         private volatile long pausedUntil = System.nanoTime();
 
@@ -61,11 +62,19 @@ public final class CoordinatorWaitReporter implements WaitReporter {
         @Override
         public void send(
                 List<WaitsRequest.Wait> waits, List<WaitsRequest.Hold> holds, Consumer<DeadlockView> onVictim) {
-            WaitsRequest report = new WaitsRequest(participant.value(), instance, limited(waits), limited(holds));
+            WaitsRequest report =
+                    new WaitsRequest(participant.value(), instance, limited(waits), limited(holds), receipt);
             inFlight = true;
             threads.execute(() -> {
                 try {
-                    client.get().report(report).ifPresentOrElse(deadlocks -> deadlocks.forEach(onVictim), this::pause);
+                    client.get()
+                            .report(report)
+                            .ifPresentOrElse(
+                                    response -> {
+                                        receipt = response.receipt();
+                                        response.deadlocks().forEach(onVictim);
+                                    },
+                                    this::pause);
                 } catch (RuntimeException e) {
                     LOG.warn("Could not report lock waits, so a deadlock lasts until the lock timeout", e);
                     pause();
