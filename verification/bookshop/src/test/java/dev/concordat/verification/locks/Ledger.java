@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.locks.LockSupport;
 import org.springframework.context.annotation.Bean;
 import org.springframework.http.HttpStatus;
+import org.springframework.http.client.ReactorClientHttpRequestFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.web.bind.annotation.GetMapping;
@@ -35,9 +36,12 @@ class Ledger {
         this.jdbc = jdbc;
     }
 
+    /** PostgreSQL does not queue fairly for a row that changes, so a call may wait longer than the default 10 s. */
     @Bean
     static RestClient ledgerClient() {
-        return RestClient.create();
+        ReactorClientHttpRequestFactory requests = new ReactorClientHttpRequestFactory();
+        requests.setReadTimeout(Duration.ofMinutes(2));
+        return RestClient.builder().requestFactory(requests).build();
     }
 
     @PostMapping("/add/{id}")
