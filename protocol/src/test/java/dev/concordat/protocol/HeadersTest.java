@@ -157,4 +157,23 @@ class HeadersTest {
         }
         assertThat(refused).as("seed %d", seed).isPositive();
     }
+
+    @Test
+    void bothHeadersCarryThatTheTransactionHoldsLocks() {
+        TransactionHeader call = TransactionHeader.parse("\"01ARZ3NDEKTSV4RRFFQ69G5FAV\";timeout=5;branch=\"1\"");
+        BranchesHeader.Entry notice = BranchesHeader.Entry.locked(new BranchId("1.l"), new ParticipantName("bank"));
+
+        assertThat(call.locked()).isFalse();
+        assertThat(call.withLocked(true)
+                        .withRedirectsReported()
+                        .passedOn("i", call.timeLeft())
+                        .format())
+                .endsWith(";locks=held");
+        assertThat(TransactionHeader.parse(call.withLocked(true).format()).locked())
+                .isTrue();
+        assertThat(BranchesHeader.parse(new BranchesHeader(List.of(notice)).formatCompact())
+                        .branches())
+                .singleElement()
+                .matches(BranchesHeader.Entry::isLocked);
+    }
 }
