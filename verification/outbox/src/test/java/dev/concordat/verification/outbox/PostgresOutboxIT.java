@@ -7,6 +7,8 @@ import static org.awaitility.Awaitility.await;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.verification.support.Database;
 import dev.concordat.verification.support.PostgresServer;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +23,8 @@ import org.springframework.test.context.DynamicPropertySource;
 class PostgresOutboxIT extends OutboxCases {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();
+
+    private final List<String> committed = new ArrayList<>();
 
     @DynamicPropertySource
     static void database(DynamicPropertyRegistry registry) {
@@ -58,8 +62,28 @@ class PostgresOutboxIT extends OutboxCases {
 
     @Test
     @Tag("long")
-    void publishesInOrderAfterKafkaWasDown() throws Exception {
-        work.both(() -> send("before"));
+    void publishesInOrderAfterKafkaWasDown() {
+        publishesInOrderAfterOutage(() -> List.of("1", "2", "3").forEach(this::commit));
+    }
+
+    /** The outage outlasts the producer's own retries, which end after two minutes. */
+    @Test
+    @Tag("exhaustive")
+    void keepsCommittingAndLosesNothingWhileKafkaIsDownForThreeMinutes() {
+        publishesInOrderAfterOutage(() -> await().pollInSameThread()
+                .pollInterval(Duration.ofSeconds(5))
+                .during(Duration.ofMinutes(3))
+                .atMost(Duration.ofMinutes(5))
+                .untilAsserted(() -> commit("message " + committed.size())));
+    }
+
+    private void commit(String value) {
+        work.both(() -> send(value));
+        committed.add(value);
+    }
+
+    private void publishesInOrderAfterOutage(Runnable duringOutage) {
+        commit("before");
         assertThat(delivered()).containsExactly("before");
         var broker = Objects.requireNonNull(Kafka.BROKER.getCluster())
                 .brokers()
@@ -70,13 +94,14 @@ class PostgresOutboxIT extends OutboxCases {
         broker.shutdown();
         broker.awaitShutdown();
         try {
-            List.of("1", "2", "3").forEach(value -> work.both(() -> send(value)));
+            duringOutage.run();
+            assertThat(rows()).isEqualTo(committed.size() - 1);
             await().atMost(PATIENCE)
                     .until(() -> meters.get("concordat.outbox.failing").gauge().value() == 1);
         } finally {
             broker.startup();
         }
 
-        assertThat(delivered().stream().distinct()).containsExactly("before", "1", "2", "3");
+        assertThat(delivered().stream().distinct()).containsExactlyElementsOf(committed);
     }
 }
