@@ -3,6 +3,7 @@ package dev.concordat.verification.site;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.web.util.UriUtils;
 
 /**
  * Packages a class path as an executable jar. Directories are packed into jars, because class data sharing supports
@@ -45,11 +47,21 @@ public final class ServiceJar {
         attributes.put(Attributes.Name.MAIN_CLASS, main.getName());
         attributes.put(
                 Attributes.Name.CLASS_PATH,
-                jars.stream().map(jar -> jar.toUri().toString()).collect(Collectors.joining(" ")));
+                jars.stream().map(jar -> relative(directory, jar)).collect(Collectors.joining(" ")));
         Path jar = directory.resolve("service.jar");
         try {
             new JarOutputStream(Files.newOutputStream(jar), manifest).close();
             return jar;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Class data sharing silently skips the entries of a manifest that are absolute URLs. */
+    private static String relative(Path directory, Path jar) {
+        try {
+            String path = directory.toRealPath().relativize(jar.toRealPath()).toString();
+            return UriUtils.encodePath(path.replace(File.separatorChar, '/'), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
