@@ -1,12 +1,12 @@
 package dev.concordat.verification.probe;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 
 /**
- * A planned kill: the process to kill during a run, and when.
+ * A planned kill: the process to kill, and when.
  *
  * @param victim the role of the process to kill
  * @param moment the point that triggers the kill
@@ -15,13 +15,10 @@ import java.util.Random;
  */
 record Death(Victim victim, Moment moment, int step, Duration lag) {
 
-    private static final List<Moment> USUAL =
-            List.of(Moment.WORK_DONE, Moment.OUTCOME_KNOWN, Moment.TOLD, Moment.OBEYED);
-    private static final List<Moment> OF_CONVERSATIONS =
-            List.of(Moment.WORK_DONE, Moment.ASKED_TO_PREPARE, Moment.PREPARED, Moment.TOLD, Moment.OBEYED);
-    /** Spreads the seeds, because the first values of {@link Random} are nearly equal for adjacent seeds. */
+    /** Spreads the numbers, because the first values of {@link Random} are nearly equal for adjacent seeds. */
     private static final long SPREAD = 0x9E3779B97F4A7C15L;
 
+    private static final int LAST_STEP = 12;
     private static final int LONGEST_LAG_MICROS = 20_000;
 
     /** The role of the process to kill. */
@@ -33,25 +30,25 @@ record Death(Victim victim, Moment moment, int step, Duration lag) {
         DATABASE
     }
 
-    /** Returns the victims of consecutive seeds. */
-    static List<Victim> victims(Repertoire repertoire) {
-        List<Victim> victims = new ArrayList<>(List.of(Victim.INITIATOR, Victim.PARTICIPANT, Victim.LEADER));
-        if (repertoire.isMixed()) {
-            victims.addAll(List.of(Victim.DATABASE, Victim.INITIATOR, Victim.PARTICIPANT, Victim.DATABASE));
+    /** Returns the kill with the given number. Consecutive numbers go through every victim at every moment. */
+    static Death numbered(long number, Repertoire repertoire) {
+        List<Victim> victims = Stream.of(Victim.values())
+                .filter(victim -> repertoire.isMixed() || victim != Victim.DATABASE)
+                .toList();
+        List<Moment> moments = Stream.of(Moment.values())
+                .filter(moment -> repertoire.isMixed() || !moment.isMixed())
+                .toList();
+        int index = Math.floorMod(number, victims.size());
+        Victim victim = victims.get(index);
+        Moment moment = moments.get(Math.floorMod(number / victims.size() - index, moments.size()));
+        // The initiator prepares its own branches without a prepare order.
+        if (victim == Victim.INITIATOR && (moment == Moment.ASKED_TO_PREPARE || moment == Moment.PREPARED)) {
+            moment = Moment.STEP;
         }
-        return victims;
-    }
-
-    /** Derives the kill from a plan, deterministically. */
-    static Death in(Plan plan) {
-        Random random = new Random(plan.seed() * SPREAD);
-        List<Victim> victims = victims(Repertoire.chosen());
-        Victim victim = victims.get(Math.floorMod(plan.seed(), victims.size()));
-        int steps = 2 + 4 * (int) plan.steps().stream().flatMap(Step::all).count();
-        List<Moment> later = plan.converses() && victim != Victim.INITIATOR ? OF_CONVERSATIONS : USUAL;
-        Moment moment = random.nextBoolean() ? Moment.STEP : later.get(random.nextInt(later.size()));
-        int step = 1 + random.nextInt(steps);
-        long lag = random.nextInt(3) == 0 ? 0 : random.nextInt(LONGEST_LAG_MICROS);
+        Random random = new Random((number + 1) * SPREAD);
+        int step = 1 + random.nextInt(LAST_STEP);
+        // A lag would outlast the short intervals that the moments of mixed plans aim at.
+        long lag = moment.isMixed() || random.nextInt(3) == 0 ? 0 : random.nextInt(LONGEST_LAG_MICROS);
         return new Death(victim, moment, step, Duration.ofNanos(lag * 1_000));
     }
 

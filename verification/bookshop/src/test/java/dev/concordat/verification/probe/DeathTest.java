@@ -1,10 +1,13 @@
 package dev.concordat.verification.probe;
 
+import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.mapping;
+import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.verification.probe.Death.Victim;
-import java.util.EnumMap;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -13,38 +16,41 @@ import org.junit.jupiter.api.Test;
 
 class DeathTest {
 
-    private static final List<Plan> PLANS = LongStream.rangeClosed(1, 600)
-            .mapToObj(seed -> new PlanDraw(seed, Repertoire.whole()).draw())
-            .toList();
-
     @Test
-    void samePlanYieldsTheSameKill() {
-        assertThat(PLANS).allSatisfy(plan -> assertThat(Death.in(plan)).isEqualTo(Death.in(plan)));
+    void sameNumberYieldsTheSameKill() {
+        assertThat(kills(100, Repertoire.mixed())).isEqualTo(kills(100, Repertoire.mixed()));
     }
 
     @Test
-    void everyVictimIsKilledAtEveryApplicableMoment() {
-        Map<Victim, Set<Moment>> moments = new EnumMap<>(Victim.class);
-        PLANS.stream().map(Death::in).forEach(death -> moments.computeIfAbsent(
-                        death.victim(), victim -> EnumSet.noneOf(Moment.class))
-                .add(death.moment()));
-
-        assertThat(moments).containsOnlyKeys(Death.victims(Repertoire.whole()));
-        // The initiator prepares its own branches without a prepare order.
-        assertThat(moments.remove(Victim.INITIATOR))
-                .containsExactly(Moment.STEP, Moment.WORK_DONE, Moment.OUTCOME_KNOWN, Moment.TOLD, Moment.OBEYED);
-        assertThat(moments.values()).allSatisfy(seen -> assertThat(seen).containsExactly(Moment.values()));
+    void oneRoundKillsEveryVictimAtEveryApplicableMoment() {
+        assertCovers(
+                kills(21, Repertoire.whole()),
+                EnumSet.range(Victim.INITIATOR, Victim.LEADER),
+                EnumSet.range(Moment.STEP, Moment.OBEYED));
+        assertCovers(kills(52, Repertoire.mixed()), EnumSet.allOf(Victim.class), EnumSet.allOf(Moment.class));
     }
 
     @Test
-    void sixKillsOfADefaultRunHitEachVictimTwice() {
-        assertThat(PLANS.stream()
-                        .filter(plan -> plan.seed() % 4 == 0)
-                        .limit(6)
-                        .map(plan -> Death.in(plan).victim())
-                        .toList())
-                .satisfies(victims -> assertThat(Death.victims(Repertoire.whole()))
-                        .allSatisfy(victim ->
-                                assertThat(victims).filteredOn(victim::equals).hasSize(2)));
+    void threeKillsOfADefaultRunHitEachVictim() {
+        assertThat(kills(3, Repertoire.whole()))
+                .extracting(Death::victim)
+                .containsExactly(Victim.INITIATOR, Victim.PARTICIPANT, Victim.LEADER);
+    }
+
+    private static void assertCovers(List<Death> kills, Set<Victim> victims, Set<Moment> moments) {
+        Map<Victim, Set<Moment>> seen =
+                new HashMap<>(kills.stream().collect(groupingBy(Death::victim, mapping(Death::moment, toSet()))));
+        Set<Moment> ofInitiator = EnumSet.copyOf(moments);
+        ofInitiator.removeAll(Set.of(Moment.ASKED_TO_PREPARE, Moment.PREPARED));
+
+        assertThat(seen).containsOnlyKeys(victims);
+        assertThat(seen.remove(Victim.INITIATOR)).isEqualTo(ofInitiator);
+        assertThat(seen.values()).containsOnly(moments);
+    }
+
+    private static List<Death> kills(int count, Repertoire repertoire) {
+        return LongStream.range(0, count)
+                .mapToObj(number -> Death.numbered(number, repertoire))
+                .toList();
     }
 }

@@ -9,7 +9,6 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
@@ -30,7 +29,7 @@ final class Desk implements AutoCloseable {
     private final Predicate<String> kill;
     private final Map<String, Journal> journals = new ConcurrentHashMap<>();
     private final Map<String, Doom> dooms = new ConcurrentHashMap<>();
-    private final Map<String, Death> deaths = new ConcurrentHashMap<>();
+
     private final Map<String, Integer> speaking = new ConcurrentHashMap<>();
 
     /**
@@ -65,12 +64,10 @@ final class Desk implements AutoCloseable {
         }
     }
 
-    /** Stops recording a run and rejects its later events. Returns the kill that happened in it, if any. */
-    @Nullable
-    Death end(Journal journal) {
+    /** Stops recording a run and rejects its later events. */
+    void end(Journal journal) {
         journals.remove(journal.run());
         dooms.remove(journal.run());
-        return deaths.remove(journal.run());
     }
 
     /** Whether all messages of the process have been read. Meaningful only after the process has exited. */
@@ -119,12 +116,18 @@ final class Desk implements AutoCloseable {
             return switch (word) {
                 case Word.Entry entry -> new Word.Answer(entered(entry, process), null);
                 case Word.Callback callback -> {
-                    dooms.forEach((run, doom) -> {
-                        Journal journal = journals.get(run);
-                        if (journal != null && journal.transactions().stream().anyMatch(callback.text()::contains)) {
-                            reached(run, doom, callback.moment(), process);
+                    journals.values().forEach(journal -> {
+                        if (journal.transactions().stream().anyMatch(callback.text()::contains)) {
+                            reached(journal, "", callback.moment(), process);
                         }
                     });
+                    yield new Word.Answer(null, null);
+                }
+                case Word.Effect effect -> {
+                    Journal journal = journals.get(effect.run());
+                    if (journal != null) {
+                        reached(journal, effect.mark(), effect.moment(), process);
+                    }
                     yield new Word.Answer(null, null);
                 }
             };
@@ -138,32 +141,36 @@ final class Desk implements AutoCloseable {
         if (journal == null) {
             throw new IllegalArgumentException("no run " + entry.run());
         }
-        return entry.note().enter(new WatchedNotes(journal, process, moment -> {
-            Doom doom = dooms.get(entry.run());
-            if (doom != null) {
-                reached(entry.run(), doom, moment, process);
-            }
-        }));
+        return entry.note().enter(new WatchedNotes(journal, process, moment -> reached(journal, "", moment, process)));
     }
 
-    private void reached(String run, Doom doom, Moment moment, String process) {
+    /** Triggers the run's kill if it is due. The mark is empty unless the moment concerns one write. */
+    private void reached(Journal journal, String mark, Moment moment, String process) {
+        Doom doom = dooms.get(journal.run());
+        if (doom == null) {
+            return;
+        }
+        Death death = doom.kill().death();
+        if (death.victim() == Death.Victim.DATABASE && !writesMariaDb(journal, mark)) {
+            return;
+        }
         doom.reached(moment, process).ifPresent(victim -> {
-            Duration lag = doom.death().lag();
-            if (lag.isZero()) {
-                kill(victim, run, doom.death());
+            Runnable trigger = () -> doom.kill().trigger(journal.run(), () -> kill.test(victim));
+            if (death.lag().isZero()) {
+                trigger.run();
             } else {
                 Thread.ofVirtual().start(() -> {
-                    LockSupport.parkNanos(lag.toNanos());
-                    kill(victim, run, doom.death());
+                    LockSupport.parkNanos(death.lag().toNanos());
+                    trigger.run();
                 });
             }
         });
     }
 
-    private void kill(String victim, String run, Death death) {
-        if (kill.test(victim)) {
-            deaths.put(run, death);
-        }
+    private static boolean writesMariaDb(Journal journal, String mark) {
+        return journal.history().writes().stream()
+                .filter(write -> mark.isEmpty() || write.mark().equals(mark))
+                .anyMatch(write -> MixedServers.isMariaDb(write.place()));
     }
 
     @Override

@@ -11,6 +11,7 @@ final class Doom {
     /** The victim name that stands for the MariaDB server. */
     static final String DATABASE = "database";
 
+    private final Kill kill;
     private final Death death;
     private final String initiator;
     private int steps;
@@ -22,13 +23,14 @@ final class Doom {
      *
      * @param initiator the process that begins the run
      */
-    Doom(Death death, String initiator) {
-        this.death = death;
+    Doom(Kill kill, String initiator) {
+        this.kill = kill;
+        this.death = kill.death();
         this.initiator = initiator;
     }
 
-    Death death() {
-        return death;
+    Kill kill() {
+        return kill;
     }
 
     /** Reports that a process has reached a moment. Returns the process to kill, at most once. */
@@ -44,7 +46,7 @@ final class Doom {
         return Optional.ofNullable(
                 switch (death.victim()) {
                     case INITIATOR -> initiator;
-                    case PARTICIPANT -> moment.isCallback() ? process : helper;
+                    case PARTICIPANT -> moment.isOfBranch() ? process : helper;
                     case LEADER -> LEADER;
                     case DATABASE -> DATABASE;
                 });
@@ -54,16 +56,12 @@ final class Doom {
         boolean there =
                 switch (death.victim()) {
                     case INITIATOR -> ours;
-                    case PARTICIPANT -> moment.isCallback() ? !ours : helper != null;
+                    case PARTICIPANT -> moment.isOfBranch() ? !ours : helper != null;
                     case LEADER, DATABASE -> true;
                 };
         if (death.moment() != Moment.STEP) {
             return there && moment == death.moment();
         }
-        if (there && moment == Moment.STEP) {
-            steps++;
-        }
-        // If the planned step is beyond the last one, the kill happens after the last step.
-        return there && (steps >= death.step() || moment == Moment.WORK_DONE);
+        return there && moment == Moment.STEP && ++steps >= death.step();
     }
 }

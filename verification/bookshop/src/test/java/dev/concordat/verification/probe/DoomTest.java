@@ -47,11 +47,11 @@ class DoomTest {
     }
 
     @Test
-    void killsAfterTheLastStepIfThePlannedStepIsNeverReached() {
-        Doom doom = doom(Victim.INITIATOR, Moment.STEP, 100);
+    void killsTheDatabaseAtTheMomentOfAnyProcess() {
+        Doom doom = doom(Victim.DATABASE, Moment.TCC_CONFIRM, 1);
 
-        assertThat(doom.reached(Moment.STEP, SHOP)).isEmpty();
-        assertThat(doom.reached(Moment.WORK_DONE, SHOP)).contains(SHOP);
+        assertThat(doom.reached(Moment.TCC_TRY, SHOP)).isEmpty();
+        assertThat(doom.reached(Moment.TCC_CONFIRM, STOCK)).contains(Doom.DATABASE);
     }
 
     @Test
@@ -64,6 +64,6 @@ class DoomTest {
     }
 
     private static Doom doom(Victim victim, Moment moment, int step) {
-        return new Doom(new Death(victim, moment, step, Duration.ZERO), SHOP);
+        return new Doom(new Kill(new Death(victim, moment, step, Duration.ZERO)), SHOP);
     }
 }

@@ -76,7 +76,7 @@ final class Fleet implements AutoCloseable {
         return ready.contains(process);
     }
 
-    boolean isWhole() {
+    private boolean isWhole() {
         return ready.size() == processes.size();
     }
 

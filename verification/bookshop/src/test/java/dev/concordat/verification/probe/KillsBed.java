@@ -75,7 +75,8 @@ final class KillsBed implements Bed, AutoCloseable {
                 new StackPlan(
                         Path.of(System.getProperty("concordat.repository", "../..")),
                         LOGS,
-                        StackPorts.free(COORDINATORS)),
+                        StackPorts.free(COORDINATORS),
+                        coordinatorArguments()),
                 data,
                 UnpackedJar::of);
         this.coordinators = IntStream.range(0, COORDINATORS)
@@ -94,6 +95,15 @@ final class KillsBed implements Bed, AutoCloseable {
         prepareStarts(services.getOrDefault(Service.STOCK, List.of()).getFirst());
         services.values().forEach(fleet::start);
         fleet.awaitWhole();
+    }
+
+    /** The servers of mixed plans overload a small machine, where the default timeout causes needless elections. */
+    private static Map<String, List<String>> coordinatorArguments() {
+        List<String> arguments =
+                Repertoire.chosen().isMixed() ? List.of("--concordat.raft.election-timeout=1500ms") : List.of();
+        return IntStream.range(0, COORDINATORS)
+                .mapToObj(Commands::node)
+                .collect(Collectors.toMap(node -> node, node -> arguments));
     }
 
     /** Creates the class data sharing archive with one graceful shutdown. It halves the startup time of later JVMs. */
@@ -124,19 +134,21 @@ final class KillsBed implements Bed, AutoCloseable {
                                         .toList())));
         databases.settings(service).forEach((name, value) -> arguments.add("--" + name + "=" + value));
         List<String> options = new ArrayList<>(List.of(
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Xmx256m",
                 "-Xlog:disable",
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-BytecodeVerificationRemote",
                 "-XX:+AutoCreateSharedArchive",
                 "-XX:SharedArchiveFile=" + data.resolve("service.jsa")));
+        options.addAll(UnpackedJar.SMALL);
         options.addAll(ProbeService.options(desk, place));
         return new JavaProcess.Command(
                 place, List.of(), jar, options, arguments, URI.create("http://127.0.0.1:" + port));
     }
 
-    Fleet fleet() {
-        return fleet;
+    /** Waits until every killed process and database server is running again. */
+    void awaitWhole() {
+        fleet.awaitWhole();
+        awaitDatabases();
     }
 
     Desk desk() {
@@ -162,6 +174,8 @@ final class KillsBed implements Bed, AutoCloseable {
         List<JavaProcess> all = services.getOrDefault(service, List.of());
         int first = turn.getAndIncrement();
         return await().atMost(Fleet.START)
+                .pollInSameThread()
+                .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .until(
                         () -> IntStream.range(first, first + all.size())
@@ -188,7 +202,7 @@ final class KillsBed implements Bed, AutoCloseable {
                 throw new IllegalStateException("answered " + status + ": " + address);
             }
         } catch (IOException e) {
-            if (!fleet.dead().contains(name)) {
+            if (fleet.isReady(initiator) && !fleet.dead().contains(name)) {
                 throw new UncheckedIOException("the probe itself failed", e);
             }
         } catch (InterruptedException e) {
@@ -258,6 +272,7 @@ final class KillsBed implements Bed, AutoCloseable {
      */
     private String status(String transaction) {
         return await().atMost(LONGEST_SILENCE)
+                .pollInSameThread()
                 .pollInterval(Duration.ofMillis(200))
                 .pollDelay(Duration.ZERO)
                 .until(

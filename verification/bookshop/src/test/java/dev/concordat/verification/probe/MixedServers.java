@@ -27,6 +27,7 @@ import java.util.function.Supplier;
 import org.apache.activemq.artemis.core.config.impl.ConfigurationImpl;
 import org.apache.activemq.artemis.core.server.embedded.EmbeddedActiveMQ;
 import org.apache.activemq.artemis.jms.client.ActiveMQConnectionFactory;
+import org.springframework.jdbc.support.JdbcUtils;
 
 /** The MariaDB server and the Artemis broker that {@linkplain Repertoire#mixed() mixed} plans need. Thread-safe. */
 final class MixedServers implements AutoCloseable {
@@ -44,6 +45,9 @@ final class MixedServers implements AutoCloseable {
     private final JMSConsumer consumer;
     /** The bodies by message id, as a consumer that drops duplicates sees them. */
     private final Map<String, String> received = new HashMap<>();
+
+    /** Connections for the frequent checks, because a login costs far more than their queries. */
+    private final Map<Database, Connection> readers = new HashMap<>();
 
     private volatile CompletableFuture<Void> restart = CompletableFuture.completedFuture(null);
 
@@ -158,25 +162,34 @@ final class MixedServers implements AutoCloseable {
     }
 
     /** Reads uncommitted rows too, because that of a held branch is never committed. */
-    private static void query(Database database, String sql, String column, List<String> values) {
-        try (Connection connection = database.connect();
-                Statement statement = connection.createStatement()) {
-            connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
-            try (ResultSet row = statement.executeQuery(sql)) {
+    private void query(Database database, String sql, String column, List<String> values) {
+        synchronized (readers) {
+            try (Statement statement = reader(database).createStatement();
+                    ResultSet row = statement.executeQuery(sql)) {
                 while (row.next()) {
                     values.add(row.getString(column));
                 }
+            } catch (SQLException e) {
+                throw new IllegalStateException(e);
             }
-        } catch (SQLException e) {
-            throw new IllegalStateException(e);
         }
+    }
+
+    private Connection reader(Database database) throws SQLException {
+        Connection connection = readers.get(database);
+        if (connection == null || !connection.isValid(0)) {
+            connection = database.connect();
+            connection.setTransactionIsolation(Connection.TRANSACTION_READ_UNCOMMITTED);
+            JdbcUtils.closeConnection(readers.put(database, connection));
+        }
+        return connection;
     }
 
     /** Adds the messages that have arrived to the rows, by run and mark. */
     void addMessages(Map<String, Map<String, List<Place>>> rows) {
         synchronized (received) {
             try {
-                for (Message message = consumer.receive(200); message != null; message = consumer.receive(200)) {
+                for (Message message = consumer.receiveNoWait(); message != null; message = consumer.receiveNoWait()) {
                     // A message that was sent outside a global transaction has only the broker's id.
                     String id = message.getStringProperty(OutboxHeaders.MESSAGE_ID);
                     received.putIfAbsent(id == null ? message.getJMSMessageID() : id, message.getBody(String.class));
@@ -195,6 +208,9 @@ final class MixedServers implements AutoCloseable {
 
     @Override
     public void close() {
+        synchronized (readers) {
+            readers.values().forEach(JdbcUtils::closeConnection);
+        }
         session.close();
         connections.close();
         mariaDb.close();

@@ -1,13 +1,20 @@
 package dev.concordat.verification.probe;
 
+import dev.concordat.outbox.internal.Channel;
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.outbox.internal.Receipts;
+import dev.concordat.outbox.internal.relay.RelayHook;
+import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.verification.probe.History.Place;
 import dev.concordat.verification.probe.Step.Service;
 import dev.concordat.verification.probe.Step.Store;
+import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
@@ -63,6 +70,23 @@ class MixedWrites {
         return new JmsTemplate(new ActiveMQConnectionFactory(url));
     }
 
+    @Bean
+    static RelayHook relayMoments() {
+        return new RelayHook() {
+            @Override
+            public void publish(Channel channel, List<Message> messages, Receipts receipts) throws Exception {
+                messages.forEach(message -> reached(Moment.MESSAGE_READ, message));
+                channel.publish(messages, receipts);
+                receipts.published().forEach(message -> reached(Moment.MESSAGE_PUBLISHED, message));
+            }
+        };
+    }
+
+    private static void reached(Moment moment, Message message) {
+        String[] words = new String(Objects.requireNonNull(message.payload()), StandardCharsets.UTF_8).split(" ", -1);
+        Runs.reached(moment, words[0], words[1]);
+    }
+
     boolean isMariaDb(Store store) {
         return MixedServers.isMariaDb(new Place(self, store));
     }
@@ -80,38 +104,45 @@ class MixedWrites {
 
     void send(Store store, String run, String mark) {
         jms.convertAndSend(MixedServers.QUEUE, String.join(" ", run, mark, self.name(), store.name()));
+        if (GlobalTransactionContext.current().isPresent()) {
+            Runs.reached(Moment.MESSAGE_SENT, run, mark);
+        }
     }
 
     @TccBranch(name = "reserve", confirm = "confirm", cancel = "release")
     public void reserve(String run, String mark, boolean fails) {
-        attempt(usual, run, mark + " try", fails);
+        attempt(usual, run, mark, fails);
     }
 
     void confirm(String run, String mark, boolean fails) {
         usual.update(INSERT, run, mark + " confirm");
+        Runs.reached(Moment.TCC_CONFIRM, run, mark);
     }
 
     void release(String run, String mark, boolean fails) {
         usual.update(INSERT, run, mark + " cancel");
+        Runs.reached(Moment.TCC_CANCEL, run, mark);
     }
 
     @TccBranch(name = "charge", confirm = "capture", cancel = "refund", external = true)
     @Transactional("warehouse")
     public void charge(String run, String mark, boolean fails) {
-        attempt(warehouse, run, mark + " try", fails);
+        attempt(warehouse, run, mark, fails);
     }
 
     void capture(String run, String mark, boolean fails) {
         warehouse.update(INSERT, run, mark + " confirm");
+        Runs.reached(Moment.TCC_CONFIRM, run, mark);
     }
 
     void refund(String run, String mark, boolean fails) {
         warehouse.update(INSERT, run, mark + " refund");
+        Runs.reached(Moment.TCC_CANCEL, run, mark);
     }
 
     private static void attempt(JdbcTemplate database, String run, String mark, boolean fails) {
-        database.update(INSERT, run, mark);
-        Runs.of(run).reached(Moment.STEP);
+        database.update(INSERT, run, mark + " try");
+        Runs.reached(Moment.TCC_TRY, run, mark);
         if (fails) {
             throw new PlannedException("end of a try");
         }

@@ -15,16 +15,33 @@ enum Moment {
     /** A participant has received the decision and has not executed it. */
     TOLD(true),
     /** A participant has executed the decision and has not responded. */
-    OBEYED(true);
+    OBEYED(true),
+    /** A TCC try has written and has not committed. The first of the moments that only mixed plans have. */
+    TCC_TRY(true),
+    /** A confirm method has written and has not committed. */
+    TCC_CONFIRM(true),
+    /** A cancel method has written and has not committed. */
+    TCC_CANCEL(true),
+    /** A send in a global transaction has returned. */
+    MESSAGE_SENT(true),
+    /** The relay has read a message and has not published it. */
+    MESSAGE_READ(true),
+    /** The relay has published a message and has not deleted it. */
+    MESSAGE_PUBLISHED(true);
 
-    private final boolean callback;
+    private final boolean ofBranch;
 
-    Moment(boolean callback) {
-        this.callback = callback;
+    Moment(boolean ofBranch) {
+        this.ofBranch = ofBranch;
     }
 
-    /** Whether this moment occurs while a participant handles a coordinator's order. */
-    boolean isCallback() {
-        return callback;
+    /** Whether this moment concerns one branch, so that the participant to kill is the process that reports it. */
+    boolean isOfBranch() {
+        return ofBranch;
+    }
+
+    /** Whether only {@linkplain Repertoire#mixed() mixed} plans reach this moment. */
+    boolean isMixed() {
+        return compareTo(TCC_TRY) >= 0;
     }
 }

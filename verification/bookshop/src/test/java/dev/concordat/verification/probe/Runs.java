@@ -29,6 +29,14 @@ final class Runs {
         JOURNALS.remove(journal.run());
     }
 
+    /** Reports a moment of a TCC branch or message, if this process can be killed. */
+    static void reached(Moment moment, String run, String mark) {
+        Line line = desk;
+        if (line != null) {
+            line.say(new Word.Effect(moment, run, mark));
+        }
+    }
+
     static Notes of(String run) {
         Line line = desk;
         if (line != null) {

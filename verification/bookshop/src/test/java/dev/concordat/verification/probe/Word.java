@@ -17,6 +17,9 @@ sealed interface Word extends Serializable {
      */
     record Callback(Moment moment, String text) implements Word {}
 
+    /** Reports a moment of the TCC branch or message with the given mark. Its run may have ended. */
+    record Effect(Moment moment, String run, String mark) implements Word {}
+
     /**
      * An operation to apply to the run's notes.
      *
