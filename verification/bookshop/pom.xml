@@ -16,7 +16,7 @@
     <probe.seed></probe.seed>
     <probe.runs>40</probe.runs>
     <probe.first>1</probe.first>
-    <!-- The probe with killed processes: one in probe.kills plans kills a process, out of probe.kills.runs plans. -->
+    <!-- The probe with killed processes: probe.kills.runs plans, with at most one kill per probe.kills of them. -->
     <probe.kills>4</probe.kills>
     <probe.kills.runs>24</probe.kills.runs>
   </properties>

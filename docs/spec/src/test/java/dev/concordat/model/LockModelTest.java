@@ -3,11 +3,13 @@ package dev.concordat.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks that the model of locks satisfies its properties, and that each broken rule violates one. */
+@Tag("long")
 class LockModelTest {
 
     private static final String MODULE = "Locks.tla";

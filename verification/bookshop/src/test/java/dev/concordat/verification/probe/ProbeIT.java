@@ -16,6 +16,7 @@ import org.slf4j.LoggerFactory;
  * Runs generated applications in a {@linkplain ProbeBed deployed setup}, with a real PostgreSQL and a real coordinator.
  * Every row must match its decision, nothing may be prepared 10 s later, and no update may be lost.
  */
+@Tag("long")
 class ProbeIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeIT.class);
@@ -32,7 +33,6 @@ class ProbeIT {
     }
 
     @Test
-    @Tag("long")
     void mariaDbRowsTccEffectsAndMessagesMatchTheirDecisions() throws IOException {
         run(
                 "mixed",

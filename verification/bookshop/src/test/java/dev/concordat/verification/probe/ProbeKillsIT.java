@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * Runs generated applications while their processes and the coordinator leader are killed. Every row must match its
  * decision, and nothing may stay prepared or held open for more than 30 s.
  */
-@Tag("long")
+@Tag("exhaustive")
 class ProbeKillsIT {
 
     private static final Logger LOG = LoggerFactory.getLogger(ProbeKillsIT.class);

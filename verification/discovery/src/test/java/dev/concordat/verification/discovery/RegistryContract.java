@@ -29,6 +29,7 @@ import org.springframework.cloud.client.discovery.DiscoveryClient;
 import org.springframework.context.ApplicationContext;
 
 /** The behaviour that every registry must show, with real coordinators and services. */
+@Tag("long")
 abstract class RegistryContract {
 
     private final Deque<AutoCloseable> resources = new ArrayDeque<>();
@@ -80,7 +81,6 @@ abstract class RegistryContract {
     }
 
     @Test
-    @Tag("long")
     void servicesKeepCommittingWhileAllCoordinatorsAreReplaced() throws Exception {
         Coordinators coordinators = new Coordinators(workspace, registry, 3);
         List<URI> founders = coordinators.urls();

@@ -29,6 +29,7 @@ import org.apache.activemq.artemis.core.server.plugin.ActiveMQServerMessagePlugi
 import org.apache.activemq.artemis.core.transaction.Transaction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
@@ -44,6 +45,7 @@ import org.springframework.test.context.DynamicPropertySource;
 @SpringBootTest(properties = "spring.autoconfigure.exclude=" + Shop.JPA)
 @ConcordatTest
 @DirtiesContext
+@Tag("long")
 class JmsIT {
 
     private static final Database DATABASE = PostgresServer.shared().createDatabase();
