@@ -9,6 +9,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.dao.DataAccessException;
@@ -97,8 +98,9 @@ record OutboxTable(OutboxDialect dialect, String name, String owner) {
     /** Deletes rows. InnoDB may scan the table for a list of ids, and would then wait for the rows of prepared branches. */
     void delete(JdbcTemplate jdbc, List<Long> ids) {
         if (dialect == OutboxDialect.POSTGRESQL) {
-            jdbc.update("delete from " + name + " where id = any (?)", (Object)
-                    ids.stream().mapToLong(id -> id).toArray());
+            // A literal, so that no plan from a smaller table is reused.
+            jdbc.update("delete from " + name + " where id = any ('"
+                    + ids.stream().map(String::valueOf).collect(Collectors.joining(",", "{", "}")) + "'::bigint[])");
         } else {
             jdbc.batchUpdate(
                     "delete from " + name + " where id = ?",

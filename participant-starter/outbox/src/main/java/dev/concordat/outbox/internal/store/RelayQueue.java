@@ -8,10 +8,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.core.StatementCallback;
 
 /**
  * The messages of one channel, for the relay that holds its lock. It keeps no cursor, because a row with a lower id can
@@ -44,18 +46,9 @@ public final class RelayQueue {
 
     /** Returns the oldest messages, except for the lanes that wait for a retry. */
     public List<Message> next(int limit) {
-        // Not correlated: with statistics from an empty table, PostgreSQL would scan the table once per row.
-        String sql = """
-                select message_id, destination, message_key, lane,
-                       case when size <= %3$d then metadata end, case when size <= %3$d then payload end, id, attempts, size
-                  from %1$s
-                 where participant = ? and channel = ? and held_by is null
-                   and lane not in (select lane from %1$s where retry_at > %2$s and participant = ? and channel = ?)
-                 order by id limit ?""".formatted(table.name(), table.dialect().now, INLINE_BYTES);
         List<Message> messages = new ArrayList<>();
         long largeBytes = 0;
-        for (Row row : jdbc.query(
-                sql, (result, number) -> row(result), table.owner(), channel, table.owner(), channel, limit)) {
+        for (Row row : oldest(limit)) {
             Message message = row.message();
             if (message == null) {
                 if (largeBytes > MAX_LARGE_BYTES) {
@@ -70,6 +63,22 @@ public final class RelayQueue {
             }
         }
         return messages;
+    }
+
+    /**
+     * The query has literals, because PostgreSQL would keep the plan of a prepared statement: a full scan, chosen while the
+     * table was empty. For the same reason the subquery is not correlated.
+     */
+    private List<Row> oldest(int limit) {
+        String own = jdbc.execute((StatementCallback<String>) statement -> "participant = "
+                + statement.enquoteLiteral(table.owner()) + " and channel = " + statement.enquoteLiteral(channel));
+        String sql = String.format(Locale.ROOT, """
+                select message_id, destination, message_key, lane,
+                       case when size <= %3$d then metadata end, case when size <= %3$d then payload end, id, attempts, size
+                from %1$s
+                where %4$s and held_by is null and lane not in (select lane from %1$s where retry_at > %2$s and %4$s)
+                order by id limit %5$d""", table.name(), table.dialect().now, INLINE_BYTES, own, limit);
+        return jdbc.query(sql, (result, number) -> row(result));
     }
 
     private Row row(ResultSet result) throws SQLException {

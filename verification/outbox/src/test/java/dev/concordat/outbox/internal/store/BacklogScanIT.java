@@ -16,37 +16,49 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Tests that the rows read for one batch do not grow with the backlog, even before the table has statistics. */
+/** Tests that the rows read for one batch do not grow with the backlog, even if the statistics show an empty table. */
 @Tag("long")
 class BacklogScanIT {
 
     private static final int BACKLOG = 10_000;
     private static final int BATCH = 100;
 
+    /** Enough for the driver to prepare the query, and for PostgreSQL to cache its plan. */
+    private static final int IDLE_POLLS = 20;
+
     @Test
     void postgresReadsOnlyTheBatch() throws SQLException {
         assertReadsOnlyTheBatch(
                 PostgresServer.shared().createDatabase(),
+                "vacuum analyze ",
                 jdbc -> sum(jdbc, "select seq_tup_read + idx_tup_fetch as value from pg_stat_xact_user_tables"));
     }
 
     @Test
     void mariaDbReadsOnlyTheBatch() throws SQLException {
         assertReadsOnlyTheBatch(
-                MySqlServer.shared().createDatabase(), jdbc -> sum(jdbc, "show session status like 'Handler_read%'"));
+                MySqlServer.shared().createDatabase(),
+                "analyze table ",
+                jdbc -> sum(jdbc, "show session status like 'Handler_read%'"));
     }
 
-    private static void assertReadsOnlyTheBatch(Database database, ToLongFunction<JdbcTemplate> rowsRead)
-            throws SQLException {
+    private static void assertReadsOnlyTheBatch(
+            Database database, String analyze, ToLongFunction<JdbcTemplate> rowsRead) throws SQLException {
         try (Connection connection = database.connect()) {
             OutboxTable table = OutboxTable.locate(connection, "shop", true);
+            JdbcTemplate jdbc = OutboxTable.jdbc(connection);
+            jdbc.execute(analyze + table.name());
+            for (int poll = 0; poll < IDLE_POLLS; poll++) {
+                assertThat(new RelayQueue(table, "kafka", connection).next(BATCH))
+                        .isEmpty();
+            }
             connection.setAutoCommit(false);
             List<Message> backlog = IntStream.range(0, BACKLOG)
                     .mapToObj(i -> new Message("m" + i, "kafka", "orders", null, i % 2, "{}", new byte[200]))
                     .toList();
             OutboxTable.insert(connection, table.name(), table.owner(), backlog, null, Duration.ZERO);
             connection.commit();
-            JdbcTemplate jdbc = OutboxTable.jdbc(connection);
+
             long before = rowsRead.applyAsLong(jdbc);
 
             assertThat(new RelayQueue(table, "kafka", connection).next(BATCH)).hasSize(BATCH);
