@@ -4,7 +4,7 @@ import dev.concordat.verification.benchmark.coordinator.Throughput;
 import org.junit.jupiter.api.Test;
 
 /**
- * Measures the figures in the README in about five minutes. The warm-up is cut short, so a thorough run gives
+ * Measures the figures in the README in about ten minutes. The warm-up is cut short, so a thorough run gives
  * higher figures for the variants that are reported as not converged.
  */
 class HeadlineBenchmark {
