@@ -62,8 +62,7 @@ class EntryCodecTest {
     @Test
     void joinedEntriesShareTheTimestampOfTheirAppend() {
         List<LogEntry> entries = List.of(entry(3), entry(1), entry(2));
-        byte[] joint = EntryCodec.join(
-                entries.stream().map(EntryCodec::encode).toList(), FeatureLevels.neededByJointEntries());
+        byte[] joint = EntryCodec.join(entries.stream().map(EntryCodec::encode).toList(), FeatureLevels.supported());
         byte[] stamp = EntryCodec.timeStamp(new LogTime(123_456_789));
 
         LogEntry read = EntryCodec.decode(ByteBuffer.allocate(joint.length + stamp.length)
