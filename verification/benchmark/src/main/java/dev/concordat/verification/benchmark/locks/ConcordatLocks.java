@@ -4,6 +4,7 @@ import dev.concordat.verification.benchmark.Coordinators;
 import dev.concordat.verification.support.KeptConnection;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -43,9 +44,14 @@ final class ConcordatLocks implements LockServer {
         };
     }
 
+    /** Returns the processes by name. */
+    Map<String, ProcessHandle> nodes() {
+        return cluster.processes();
+    }
+
     @Override
     public Collection<ProcessHandle> processes() {
-        return cluster.processes().values();
+        return nodes().values();
     }
 
     @Override

@@ -21,7 +21,7 @@ record LockLoad(int callers, boolean shared, Duration length) {
      *
      * @param cpuMillis the CPU time of all three nodes per pair
      */
-    record Result(double perSecond, double cpuMillis) {}
+    record Result(long pairs, double perSecond, double cpuMillis) {}
 
     Result run(LockServer server) throws InterruptedException {
         List<LockServer.Client> clients =
@@ -41,6 +41,7 @@ record LockLoad(int callers, boolean shared, Duration length) {
             throw new IllegalStateException(server.name() + " failed", e);
         }
         return new Result(
+                pairs,
                 pairs * 1e9 / (System.nanoTime() - start),
                 cpuOf(server).minus(cpu).toNanos() / 1e6 / pairs);
     }

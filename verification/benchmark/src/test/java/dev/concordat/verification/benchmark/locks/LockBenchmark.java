@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.concordat.verification.benchmark.Report;
 import dev.concordat.verification.benchmark.Settings;
+import dev.concordat.verification.support.Profile;
 import dev.concordat.verification.support.WarmUp;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,7 +26,7 @@ class LockBenchmark {
         String etcd = System.getProperty("benchmark.etcd", "etcd");
         assumeTrue(isInstalled(etcd), "needs etcd: apt-get install etcd-server");
         Report report = new Report("locks");
-        try (LockServer ours = new ConcordatLocks();
+        try (ConcordatLocks ours = new ConcordatLocks();
                 LockServer theirs = new EtcdLocks(etcd)) {
             int most = settings.callers().getLast();
             LockLoad busiest = new LockLoad(most, false, settings.slice());
@@ -47,6 +48,12 @@ class LockBenchmark {
                 report.add(row(load, ours, theirs));
             }
             report.add(warm ? "" : "\nThe coordinators' warm-up did not converge.");
+            if (Boolean.getBoolean("benchmark.details")) {
+                for (LockLoad load : loads) {
+                    report.add(Profile.of(
+                            load.toString(), ours.nodes(), () -> load.run(ours).pairs()));
+                }
+            }
         }
     }
 
