@@ -113,9 +113,8 @@
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
+      <artifactId>ratis-metrics-api</artifactId>
       <version>${ratis.version}</version>
-      <scope>runtime</scope>
     </dependency>
 
     <!-- For registering in ZooKeeper. It uses Netty only for TLS, with the JDK's implementation. -->

@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record Caller(@Nullable String principal, String name, Set<Role> roles) {
 
+    private static final Set<Role> ALL = Set.of(Role.values());
+    private static final Set<Role> ALL_BUT_OPERATOR = Set.copyOf(EnumSet.complementOf(EnumSet.of(Role.OPERATOR)));
+
     public Caller {
         roles = Set.copyOf(roles);
     }
@@ -38,12 +41,12 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
 
     /** Creates a caller known only by its address, with every role except operator. */
     static Caller unnamed(String kind, String address) {
-        return new Caller(null, kind + " at " + address, EnumSet.complementOf(EnumSet.of(Role.OPERATOR)));
+        return new Caller(null, kind + " at " + address, ALL_BUT_OPERATOR);
     }
 
     /** Creates an operator known only by its address. */
     static Caller unnamedOperator(String kind, String address) {
-        return new Caller(null, kind + " at " + address, EnumSet.allOf(Role.class));
+        return new Caller(null, kind + " at " + address, ALL);
     }
 
     /** Whether the caller may read a transaction of the given owner, which is null for an unowned one. */
