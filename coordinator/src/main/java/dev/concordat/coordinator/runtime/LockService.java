@@ -4,10 +4,12 @@ import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
+import dev.concordat.coordinator.transaction.Lock;
 import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LockResult;
 import dev.concordat.coordinator.transaction.LockRules;
+import dev.concordat.coordinator.transaction.LockTable;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Reply;
 import java.time.Duration;
@@ -24,6 +26,12 @@ public final class LockService {
 
     /** How often a waiting request checks that its client is still connected. */
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+
+    /** The number of waiters from which a further one is not urgent, because its turn is that many entries away. */
+    private static final int LONG_QUEUE = 8;
+
+    /** A shorter wait would be noticeably extended by {@link GroupCommit#PATIENCE}. */
+    private static final Duration LONG_WAIT = Duration.ofSeconds(1);
 
     private final LogAccess log;
     private final LockWatch watch;
@@ -123,7 +131,21 @@ public final class LockService {
                 && !LevelWait.reaches(needed, () -> log.applied().nodes())) {
             throw LevelTooLowException.of("A lock", needed, log.applied().nodes());
         }
-        return log.apply(new Command.Locking(request, operation));
+        Command command = new Command.Locking(request, operation);
+        return joinsLongQueue(operation) ? log.applyWithOthers(command) : log.apply(command);
+    }
+
+    /** Such a request shares the entry of the next release, which halves the entries of a contended lock. */
+    private boolean joinsLongQueue(LockOperation operation) {
+        if (!(operation instanceof LockOperation.AcquireTimed timed)
+                || timed.maxWait().compareTo(LONG_WAIT) < 0) {
+            return false;
+        }
+        LockTable locks = log.applied().locks();
+        Lock held = locks.find(timed.name());
+        return held != null
+                && !held.holder().equals(timed.holder())
+                && locks.waitersFor(timed.name()).size() >= LONG_QUEUE;
     }
 
     /** Performs a linearizable read, after advancing log time if a lock or a wait is due to end. */

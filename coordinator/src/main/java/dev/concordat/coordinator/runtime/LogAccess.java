@@ -43,6 +43,12 @@ public final class LogAccess {
         return begin(command).end();
     }
 
+    /** Like {@link #apply}, for a command that is not urgent; see {@link Proposer#submitWithOthers}. */
+    Reply applyWithOthers(Command command) {
+        return new Submitted(command, proposer.submitWithOthers(command), new RetryPlan(System.nanoTime(), patience))
+                .end();
+    }
+
     /** Starts {@link #apply} without blocking. */
     PendingCall<Reply> begin(Command command) {
         return new Submitted(command, proposer.submit(command), new RetryPlan(System.nanoTime(), patience));

@@ -98,7 +98,9 @@ class LockApiTest {
     void waitersAreGrantedInOrderOfArrival() throws Exception {
         long token = token(take("queue", "first", "1m", "0s"));
         List<Future<Answer>> waiters = new ArrayList<>();
-        for (String holder : List.of("z", "a", "m")) {
+        // The last ones join a long queue, and so wait to share an entry.
+        List<String> holders = List.of("z", "a", "m", "b", "y", "c", "x", "d", "w", "e");
+        for (String holder : holders) {
             waiters.add(callers.submit(() -> take("queue", holder, "1m", "30s")));
             awaitWaiters("queue", waiters.size());
         }
@@ -107,8 +109,8 @@ class LockApiTest {
                         .json()
                         .path("waiters")
                         .findValuesAsString("holder"))
-                .containsExactly("z", "a", "m");
-        assertThat(node.get("/actuator/prometheus").response().body()).contains("concordat_locks_waiting 3.0");
+                .isEqualTo(holders);
+        assertThat(node.get("/actuator/prometheus").response().body()).contains("concordat_locks_waiting 10.0");
         for (Future<Answer> waiter : waiters) {
             assertThat(release("shop", "queue", token).status()).isEqualTo(204);
             token = token(waiter.get());
