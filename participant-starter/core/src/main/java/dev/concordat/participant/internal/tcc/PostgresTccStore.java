@@ -7,11 +7,17 @@ import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.protocol.TransactionId;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 
 /** The statements for PostgreSQL, which opens and closes a record in one round trip each. */
@@ -53,6 +59,42 @@ final class PostgresTccStore extends TccStore {
                 .query(sql, TccStore::call, join(with(key, cluster), with(key), with(key, cluster, end.fenceKind())))
                 .stream()
                 .findFirst();
+    }
+
+    /** Skips locked records instead of using a timeout, which could end the wait for a synchronous standby without an error. */
+    @Override
+    Set<BranchKey> confirmAll(List<BranchKey> keys) {
+        String sql = "with opened as (" + lockOpen(State.CONFIRMED) + " skip locked), closed as ("
+                + closeRow(State.CONFIRMED)
+                + " and exists (select from opened) returning transaction_id, branch, participant, coordinator) insert into "
+                + fence + " " + FENCE_COLUMNS
+                + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed " + ifAbsent();
+        try (Connection connection = dataSource.getConnection();
+                PreparedStatement statement = connection.prepareStatement(sql)) {
+
+            for (BranchKey key : keys) {
+                new ArgumentPreparedStatementSetter(join(with(key, owner.clusterOf(key)), with(key)))
+                        .setValues(statement);
+                statement.addBatch();
+            }
+            int[] counts = committed(connection, statement);
+            return IntStream.range(0, counts.length)
+                    .filter(i -> counts[i] == 1)
+                    .mapToObj(keys::get)
+                    .collect(Collectors.toSet());
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Could not confirm TCC branches", sql, e);
+        }
+    }
+
+    private static int[] committed(Connection connection, PreparedStatement batch) throws SQLException {
+        boolean autoCommit = connection.getAutoCommit();
+        connection.setAutoCommit(true);
+        try {
+            return batch.executeBatch();
+        } finally {
+            connection.setAutoCommit(autoCommit);
+        }
     }
 
     @Override

@@ -2,12 +2,14 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.ResourceTag;
+import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,11 +27,13 @@ import org.springframework.transaction.TransactionException;
 final class TccResource implements ParticipantResource {
 
     private static final Logger LOG = LoggerFactory.getLogger(TccResource.class);
+    private static final Duration BATCH_PATIENCE = Duration.ofMillis(200);
 
     private final String name;
     private final TccDatabase database;
     private final TccHandlers handlers;
     private final TccScan scan;
+    private final GroupConfirm group;
     private final TccBackOff backOff = new TccBackOff(System::nanoTime);
 
     /** The record's state after an attempt to close it, which is null if there is no record, or why the attempt failed. */
@@ -40,6 +44,8 @@ final class TccResource implements ParticipantResource {
         this.database = database;
         this.handlers = handlers;
         this.scan = scan;
+        this.group = new GroupConfirm(
+                keys -> ExemptWrites.call(() -> database.store().confirmAll(keys)), BATCH_PATIENCE);
     }
 
     TccDatabase database() {
@@ -48,6 +54,10 @@ final class TccResource implements ParticipantResource {
 
     TccScan scan() {
         return scan;
+    }
+
+    GroupConfirm group() {
+        return group;
     }
 
     @Override
@@ -70,6 +80,12 @@ final class TccResource implements ParticipantResource {
 
     @Override
     public CommitOutcome commit(BranchKey branch) {
+        Optional<String> method = group.confirm(branch);
+        if (method.isPresent()) {
+            scan.finished(branch, true);
+            handlers.completed(branch, method.get(), true);
+            return CommitOutcome.done();
+        }
         Attempt attempt = attempt(branch, State.CONFIRMED);
         if (attempt.error() != null) {
             return CommitOutcome.retry(attempt.error());

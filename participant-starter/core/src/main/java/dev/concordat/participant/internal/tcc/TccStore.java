@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +27,15 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
 
     static final String KEY = "transaction_id = ? and branch = ? and participant = ?";
     static final String OPEN = "state in ('trying', 'tried')";
+    /**
+     * The state, for conditions beside {@link #KEY}. On the bare column, PostgreSQL prefers the index of open records to the key,
+     * and reads all of them.
+     */
+    private static final String UNINDEXED_STATE = "concat(state)";
+
+    private static final String IS_OPEN = UNINDEXED_STATE + " in ('trying', 'tried')";
+    private static final String IS_TRIED = UNINDEXED_STATE + " = 'tried'";
+
     static final String COLUMNS =
             "(transaction_id, branch, participant, coordinator, name, state, arguments, timeout_ms)";
     static final String FENCE_COLUMNS = "(transaction_id, branch, participant, coordinator, kind)";
@@ -85,6 +95,14 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
 
     /** Locks a record that may go to the final state, closes it and writes its fence row. Empty if there is no such record. */
     abstract Optional<Call> close(BranchKey key, State end);
+
+    /**
+     * Confirms tried records and writes their fence rows, in one round trip and a transaction of its own. Returns the keys that it
+     * has closed: none if the product needs more round trips.
+     */
+    Set<BranchKey> confirmAll(List<BranchKey> keys) {
+        return Set.of();
+    }
 
     /** Deletes up to {@code limit} closed records of older transactions whose fence rows have been purged; returns how many. */
     abstract int purge(TransactionId before, int limit);
@@ -149,7 +167,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
 
     final void recordFailure(BranchKey key, String error) {
         jdbc.update(
-                "update " + table + " set failures = failures + 1, last_error = ? where " + KEY + " and " + OPEN,
+                "update " + table + " set failures = failures + 1, last_error = ? where " + KEY + " and " + IS_OPEN,
                 error.substring(0, Math.min(error.length(), MAX_ERROR)),
                 key.transaction().value(),
                 key.branch().value(),
@@ -179,7 +197,7 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     /** The query that locks a record from which the final state can be reached; a try without a result is never confirmed. */
     final String lockOpen(State end) {
         return "select name, arguments, result from " + table + " where " + KEY + " and coordinator = ? and "
-                + (end == State.CONFIRMED ? "state = 'tried'" : OPEN) + " for update";
+                + (end == State.CONFIRMED ? IS_TRIED : IS_OPEN) + " for update";
     }
 
     /** The update that closes a record. It drops the values, which may be personal data. */

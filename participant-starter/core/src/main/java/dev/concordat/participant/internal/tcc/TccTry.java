@@ -60,6 +60,9 @@ final class TccTry {
         } finally {
             resource.scan().expectOpenBranch();
         }
+        if (method.confirm() == null) {
+            resource.group().tried(enlistment.branch(), method.name());
+        }
         enlistment.prepared();
         return result;
     }
