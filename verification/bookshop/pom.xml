@@ -176,7 +176,7 @@
           <systemPropertyVariables>
             <maven.home>${maven.home}</maven.home>
             <maven.repo.local>${settings.localRepository}</maven.repo.local>
-            <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
             <probe.seed>${probe.seed}</probe.seed>
             <probe.runs>${probe.runs}</probe.runs>
             <probe.first>${probe.first}</probe.first>

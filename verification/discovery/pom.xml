@@ -83,7 +83,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
           </systemPropertyVariables>
         </configuration>
         <executions>

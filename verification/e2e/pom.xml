@@ -52,7 +52,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <systemPropertyVariables>
-            <concordat.repository>${maven.multiModuleProjectDirectory}</concordat.repository>
+            <test.repository>${maven.multiModuleProjectDirectory}</test.repository>
             <training.skip>${training.skip}</training.skip>
           </systemPropertyVariables>
         </configuration>

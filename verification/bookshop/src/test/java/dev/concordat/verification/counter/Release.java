@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  */
 record Release(Path directory) {
 
-    private static final Path REPOSITORY = Path.of(System.getProperty("concordat.repository", "../.."));
+    private static final Path REPOSITORY = Path.of(System.getProperty("test.repository", "../.."));
     private static final Path LOG = Path.of("target/site-logs/release-build.log");
     private static final long LIMIT_MINUTES = 20;
 

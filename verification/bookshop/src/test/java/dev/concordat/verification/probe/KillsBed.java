@@ -73,7 +73,7 @@ final class KillsBed implements Bed, AutoCloseable {
         this.leash = ProcessLeash.around(data);
         Commands commands = new Commands(
                 new StackPlan(
-                        Path.of(System.getProperty("concordat.repository", "../..")),
+                        Path.of(System.getProperty("test.repository", "../..")),
                         LOGS,
                         StackPorts.free(COORDINATORS),
                         coordinatorArguments()),

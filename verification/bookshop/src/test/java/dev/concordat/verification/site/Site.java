@@ -59,7 +59,7 @@ public final class Site {
 
     /** Returns the command for a quickly starting coordinator with the given arguments. */
     public static JavaProcess.Command coordinator(String name, List<String> arguments, URI url) {
-        UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("concordat.repository", "../.."))
+        UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("test.repository", "../.."))
                 .resolve("coordinator/target/concordat-coordinator.jar"));
         List<String> options = Stream.of(UnpackedJar.SMALL, jar.options(), Host.jvmOptions())
                 .flatMap(List::stream)

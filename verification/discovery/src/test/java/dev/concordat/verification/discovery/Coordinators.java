@@ -105,7 +105,7 @@ final class Coordinators {
         settings.put("concordat.security.token", TOKEN);
         settings.put("concordat.security.operator-token", OPERATOR);
         settings.put("concordat.participants.allowed-urls", "http://127.0.0.0/8");
-        UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("concordat.repository", "../.."))
+        UnpackedJar jar = UnpackedJar.of(Path.of(System.getProperty("test.repository", "../.."))
                 .resolve("coordinator/target/concordat-coordinator.jar"));
         List<String> options = Stream.concat(UnpackedJar.SMALL.stream(), jar.options().stream())
                 .collect(Collectors.toCollection(ArrayList::new));

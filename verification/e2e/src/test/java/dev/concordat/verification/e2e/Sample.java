@@ -72,7 +72,7 @@ final class Sample implements AutoCloseable {
                         "--transfer.banks.bank-b=http://127.0.0.1:" + bankB,
                         "--transfer.timeout=" + TRANSFER_TIMEOUT,
                         "--transfer.lease=" + TRANSFER_TIMEOUT.plusSeconds(1)));
-        Path repository = Path.of(System.getProperty("concordat.repository", "../.."));
+        Path repository = Path.of(System.getProperty("test.repository", "../.."));
         StackPlan plan = new StackPlan(repository, Path.of("target/e2e-logs"), StackPorts.free(3), extra);
         Stack stack = Stack.prepare(plan);
         try {

@@ -29,7 +29,7 @@ final class RealCoordinator {
                             "coordinator",
                             List.of(),
                             Path.of(
-                                    System.getProperty("concordat.repository", "../.."),
+                                    System.getProperty("test.repository", "../.."),
                                     "coordinator/target/concordat-coordinator.jar"),
                             UnpackedJar.SMALL,
                             List.of(
