@@ -102,9 +102,12 @@
     <toolchains-plugin.version>3.2.0</toolchains-plugin.version>
     <wiremock.version>3.13.2</wiremock.version>
 
-    <error-prone.checks>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone.checks>
-    <!-- Checking test code takes three times as long as compiling it, so only CI does: -Derror-prone.of.tests= -->
-    <error-prone.of.tests>-XepDisableAllChecks -Xep:NullAway:OFF</error-prone.of.tests>
+    <error-prone>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-sources/.* -Xep:UnnamedVariable:OFF -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</error-prone>
+    <!-- A compiler argument without effect. Error Prone takes seconds per module even with all checks disabled. -->
+    <unchecked>-XDunchecked</unchecked>
+    <main.checks>${error-prone}</main.checks>
+    <!-- Checking test code takes three times as long as compiling it, so only the profile lint does. -->
+    <test.checks>${unchecked}</test.checks>
 
     <spring-boot.run.skip>true</spring-boot.run.skip>
   </properties>
@@ -376,7 +379,7 @@
               <id>default-compile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${error-prone.checks}</arg>
+                  <arg>${main.checks}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -384,7 +387,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne ${error-prone.checks} ${error-prone.of.tests}</arg>
+                  <arg>${test.checks}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -576,7 +579,7 @@
       <id>demo</id>
       <properties>
         <progress.phase>initialize</progress.phase>
-        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+        <main.checks>${unchecked}</main.checks>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
@@ -590,7 +593,7 @@
       <activation><property><name>maven.test.skip</name><value>true</value></property></activation>
       <properties>
         <progress.phase>initialize</progress.phase>
-        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+        <main.checks>${unchecked}</main.checks>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>
     </profile>
@@ -630,6 +633,14 @@
         </plugins>
       </build>
     </profile>
+    <!-- mvn -Plint verify: runs Error Prone and NullAway on tests too, as CI does. -->
+    <profile>
+      <id>lint</id>
+      <properties>
+        <test.checks>${error-prone}</test.checks>
+      </properties>
+    </profile>
+
     <!-- mvn -Plong verify: what CI runs. Adds the tests that wait for elections or that kill, upgrade and restore
          processes, and uses more seeds. -->
     <profile>
@@ -746,7 +757,7 @@
       <id>benchmark</id>
       <properties>
         <progress.phase>initialize</progress.phase>
-        <error-prone.checks>-XepDisableAllChecks</error-prone.checks>
+        <main.checks>${unchecked}</main.checks>
         <maven.test.skip>true</maven.test.skip>
         <spotless.check.skip>true</spotless.check.skip>
       </properties>

@@ -19,6 +19,7 @@
     <maven.install.skip>true</maven.install.skip>
     <skipTests>false</skipTests>
     <skip.unit.tests>${skipTests}</skip.unit.tests>
+    <unit.excluded>long</unit.excluded>
     <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
   </properties>
   <dependencyManagement>
@@ -202,6 +203,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+          <excludedGroups>${unit.excluded}</excludedGroups>
           <skipTests>${skip.unit.tests}</skipTests>
         </configuration>
       </plugin>
@@ -225,4 +227,20 @@
       </plugin>
     </plugins>
   </build>
+  <!-- As in the root pom, which is not the parent of this module. -->
+  <profiles>
+    <profile>
+      <id>long</id>
+      <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+    <profile>
+      <id>exhaustive</id>
+      <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+    <profile>
+      <id>named-unit</id>
+      <activation><property><name>test</name></property></activation>
+      <properties><unit.excluded></unit.excluded></properties>
+    </profile>
+  </profiles>
 </project>

@@ -23,6 +23,7 @@ class LockModelTest {
         assertThat(result.distinct()).isGreaterThan(10_000);
     }
 
+    @Tag("exhaustive")
     @ParameterizedTest
     @CsvSource({
         "releases at the decision, INVARIANT, Isolation",
