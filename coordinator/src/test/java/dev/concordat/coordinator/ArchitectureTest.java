@@ -301,10 +301,11 @@ class ArchitectureTest {
             .resideInAPackage(RAFT)
             .and()
             .areTopLevelClasses()
-            .and(DescribedPredicate.not(simplyNamed("RatisLog", "RaftOptions", "LogStartException", "Restoration")))
+            .and(DescribedPredicate.not(
+                    simplyNamed("RatisLog", "RaftOptions", "LogStartException", "Restoration", "NoRatisMetrics")))
             .should()
             .notBePublic()
-            .because("other packages need only the adapter's entry points");
+            .because("other packages need only the adapter's entry points, and Ratis its service");
 
     @ArchTest
     static final ArchRule COMPONENTS_ARE_FOUND = classes()
