@@ -2,18 +2,22 @@ package dev.concordat.verification.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.GlobalTransactionAbortedException;
 import dev.concordat.participant.GlobalTransactionContext;
 import dev.concordat.participant.GlobalTransactionOptions;
+import dev.concordat.protocol.TransactionId;
 import dev.concordat.verification.site.Site;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.http.MediaType;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.web.client.HttpClientErrorException;
 import org.springframework.web.client.RestClient;
 
@@ -61,6 +65,30 @@ class LockedTccIT {
         assertNextHolderSees(1, 1);
     }
 
+    /** A service that dies between the enlistment and the try leaves a guard for which it has stored nothing. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void guardWithoutATryReleasesTheLockAndFencesTheTry(boolean commits) {
+        AtomicReference<TransactionId> id = new AtomicReference<>();
+        Throwable failure = catchThrowable(() -> ledgers.initiator().forCustomer(account, () -> {
+            id.set(GlobalTransactionContext.current().orElseThrow().id());
+            postToTransaction(
+                    "branches", "{\"branch\":\"9.0tcc.0guard\",\"participant\":\"ledger-1\",\"vote\":\"prepared\"}");
+            if (!commits) {
+                abortAtTheCoordinator();
+            }
+        }));
+
+        assertThat(failure == null).as("committed").isEqualTo(commits);
+        assertNextHolderSees(1, 0);
+        assertThat(ledgers.bean(1, JdbcTemplate.class)
+                        .queryForList(
+                                "select state from concordat_tcc where transaction_id = ?",
+                                String.class,
+                                String.valueOf(id.get())))
+                .containsExactly("cancelled");
+    }
+
     @Test
     void holderThatWasAbortedCannotTry() {
         assertThatThrownBy(() -> ledgers.initiator().forCustomer(account, () -> {
@@ -89,13 +117,17 @@ class LockedTccIT {
 
     /** Aborts without a branch list, as a deadline or an operator does. */
     private static void abortAtTheCoordinator() {
+        postToTransaction("abort", "{}");
+    }
+
+    private static void postToTransaction(String operation, String body) {
         RestClient.create(Site.shared().coordinator())
                 .post()
                 .uri(
-                        "/v1/transactions/{id}/abort",
+                        "/v1/transactions/{id}/" + operation,
                         GlobalTransactionContext.current().orElseThrow().id())
                 .contentType(MediaType.APPLICATION_JSON)
-                .body("{}")
+                .body(body)
                 .retrieve()
                 .toBodilessEntity();
     }
