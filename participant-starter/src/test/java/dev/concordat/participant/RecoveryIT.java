@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a participant's background work: inquiries, leases and database checks. */
+@Tag("long")
 class RecoveryIT {
 
     private static final Duration BOUND = Duration.ofSeconds(20);

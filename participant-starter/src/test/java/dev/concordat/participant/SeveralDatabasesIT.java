@@ -37,6 +37,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.springframework.core.io.ClassPathResource;
@@ -46,6 +47,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 
 /** Tests one service with many databases on two servers. Each database is a separate resource. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("long")
 class SeveralDatabasesIT {
 
     private static final Duration BOUND = Duration.ofSeconds(30);

@@ -25,12 +25,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tools.jackson.databind.JsonNode;
 
 /** Tests delivery by polling on three nodes, as an instance in any language uses it. */
 @BesideTheLog
+@Tag("long")
 class PollApiTest {
 
     private static final Duration BOUND = Duration.ofSeconds(60);
