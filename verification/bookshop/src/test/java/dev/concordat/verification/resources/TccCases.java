@@ -250,23 +250,24 @@ abstract class TccCases {
     }
 
     @Test
-void branchWithoutAConfirmHandlerIsNeverConfirmedAfterItsCancel() {
-  BranchKey confirmed = newBranch();
-  BranchKey cancelled = newBranch();
-  for (BranchKey branch : List.of(confirmed, cancelled)) {
-    asCall(branch, () -> seats.debit(item, List.of(new Seats.Reservation("R", Instant.EPOCH))));
-  }
+    void branchWithoutAConfirmHandlerIsNeverConfirmedAfterItsCancel() {
+        BranchKey confirmed = newBranch();
+        BranchKey cancelled = newBranch();
+        for (BranchKey branch : List.of(confirmed, cancelled)) {
+            asCall(branch, () -> seats.debit(item, List.of(new Seats.Reservation("R", Instant.EPOCH))));
+        }
 
-  assertThat(order(Order.COMMIT, confirmed)).isEqualTo("done");
-  assertThat(order(Order.COMMIT, confirmed)).isEqualTo("done");
-  assertThat(order(Order.ABORT, confirmed)).isEqualTo("retry");
-  assertThat(order(Order.ABORT, cancelled)).isEqualTo("done");
-  assertThat(order(Order.COMMIT, cancelled)).isEqualTo("hazard");
+        assertThat(order(Order.COMMIT, confirmed)).isEqualTo("done");
+        assertThat(order(Order.COMMIT, confirmed)).isEqualTo("done");
+        assertThat(order(Order.ABORT, confirmed)).isEqualTo("retry");
+        assertThat(order(Order.ABORT, cancelled)).isEqualTo("done");
+        assertThat(order(Order.COMMIT, cancelled)).isEqualTo("hazard");
 
-  assertThat(effects()).containsExactly("debit", "debit", "refund R");
-}
+        assertThat(effects()).containsExactly("debit", "debit", "refund R");
+    }
 
-@Test void operatorResolvesARecordWhoseDecisionIsLost() {
+    @Test
+    void operatorResolvesARecordWhoseDecisionIsLost() {
         BranchKey branch = newBranch();
         asCall(branch, () -> seats.reserveSeat(item, 4));
 
