@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -40,6 +41,7 @@ class UsualWayIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     @EnabledIfSystemProperty(named = "quick.start", matches = "true")
+    @DisabledIfSystemProperty(named = "training.skip", matches = "true")
     void allProcessesUseTheirAotCache(Sample sample) {
         assertThat(sample.stack().processes())
                 .allSatisfy(process -> assertThat(Path.of("/proc", Long.toString(process.pid()), "maps"))
