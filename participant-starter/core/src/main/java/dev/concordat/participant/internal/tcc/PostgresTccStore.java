@@ -71,7 +71,6 @@ final class PostgresTccStore extends TccStore {
                 + " select *, '" + State.CONFIRMED.fenceKind() + "' from closed " + ifAbsent();
         try (Connection connection = dataSource.getConnection();
                 PreparedStatement statement = connection.prepareStatement(sql)) {
-
             for (BranchKey key : keys) {
                 new ArgumentPreparedStatementSetter(join(with(key, owner.clusterOf(key)), with(key)))
                         .setValues(statement);
