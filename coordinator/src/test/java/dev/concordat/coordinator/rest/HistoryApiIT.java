@@ -88,9 +88,12 @@ class HistoryApiIT {
         assertThat(away.slug()).isEqualTo("history-unavailable");
         assertThat(away.response().headers().firstValue("Retry-After")).isPresent();
         assertThat(node.get("/actuator/health/readiness").status()).isEqualTo(200);
-        Answer health = node.get("/actuator/health");
+        // The status changes when the background writer's first attempt has failed.
+        Answer health = await().atMost(PATIENCE).until(() -> node.get("/actuator/health"), found -> found.json()
+                .at("/components/history/status")
+                .asString()
+                .equals("UNKNOWN"));
         assertThat(health.text("status")).isEqualTo("UP");
-        assertThat(health.json().at("/components/history/status").asString()).isEqualTo("UNKNOWN");
     }
 
     private static void leadsToTheHistory(RunningNode node, String id) {
