@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Batches commands into log entries (group commit). If the log is idle, a command is appended immediately, together
  * with any that arrived at the same moment. Commands that arrive while entries are being flushed wait and share the
- * next entry. The batch size therefore follows the load, and only commands without a waiting caller are delayed to fill
+ * next entry. The batch size therefore follows the load, and only commands that are not urgent are delayed to fill
  * a batch.
  */
 public final class GroupCommit implements Proposer {
@@ -47,7 +47,7 @@ public final class GroupCommit implements Proposer {
      */
     static final int MAX_ENTRIES_UNDER_WAY = 2;
 
-    /** How long a command without a waiting caller may be delayed to share an entry. */
+    /** How long a command that is not urgent may be delayed to share an entry. */
     static final Duration PATIENCE = Duration.ofMillis(50);
 
     /**

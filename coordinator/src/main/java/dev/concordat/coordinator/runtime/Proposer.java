@@ -20,7 +20,7 @@ public interface Proposer {
     default void hurry() {}
 
     /**
-     * Like {@link #submit}, for a command without a waiting caller. It may be delayed by up to {@link
+     * Like {@link #submit}, for a command that is not urgent. It may be delayed by up to {@link
      * GroupCommit#PATIENCE}, so that it does not need an entry of its own.
      */
     default CompletableFuture<Reply> submitWithOthers(Command command) {

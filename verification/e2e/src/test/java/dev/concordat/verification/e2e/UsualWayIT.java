@@ -41,7 +41,7 @@ class UsualWayIT {
     @Test
     @EnabledOnOs(OS.LINUX)
     @EnabledIfSystemProperty(named = "quick.start", matches = "true")
-    @DisabledIfSystemProperty(named = "training.skip", matches = "true")
+    @DisabledIfSystemProperty(named = "training.skip", matches = "true", disabledReason = "no AOT caches are built")
     void allProcessesUseTheirAotCache(Sample sample) {
         assertThat(sample.stack().processes())
                 .allSatisfy(process -> assertThat(Path.of("/proc", Long.toString(process.pid()), "maps"))
