@@ -29,6 +29,7 @@
         <module>outbox</module>
         <module>boot-3.5</module>
         <module>boot-4.0</module>
+        <module>boot-4.2</module>
         <module>bookshop</module>
         <module>discovery</module>
         <module>chaos</module>

@@ -13,12 +13,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.io.DefaultResourceLoader;
 
@@ -34,6 +37,15 @@ class SupportedBootTest {
     })
     void acceptsTheMatchingStarter(String boot, String starter) {
         assertThatNoException().isThrownBy(() -> SupportedBoot.check(boot, List.of(starter)));
+    }
+
+    @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warnsOnlyAboutUntestedVersions(CapturedOutput output) {
+        SupportedBoot.check("4.2.0", List.of(BOOT_4_STARTER));
+        SupportedBoot.check("4.3.0", List.of(BOOT_4_STARTER));
+
+        assertThat(output).contains("version=4.3.0").doesNotContain("version=4.2.0");
     }
 
     @Test

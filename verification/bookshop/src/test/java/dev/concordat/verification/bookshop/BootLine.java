@@ -14,11 +14,11 @@ import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.springframework.util.FileSystemUtils;
 
-/** A supported version of Spring Boot, on which the bookshop can be packaged. */
+/** A supported version of Spring Boot other than 4.1, on which all the other tests run. */
 enum BootLine {
     V3_5("3.5"),
     V4_0("4.0"),
-    V4_1("4.1");
+    V4_2("4.2");
 
     private final String version;
 
@@ -34,8 +34,8 @@ enum BootLine {
     BootLine callee() {
         return switch (this) {
             case V3_5 -> V4_0;
-            case V4_0 -> V4_1;
-            case V4_1 -> V3_5;
+            case V4_0 -> V4_2;
+            case V4_2 -> V3_5;
         };
     }
 
@@ -55,11 +55,6 @@ enum BootLine {
     }
 
     private Stream<Path> libraries() throws IOException {
-        if (this == V4_1) {
-            Path own = Path.of("target").toAbsolutePath();
-            return ServiceJar.classPath().stream()
-                    .filter(entry -> !entry.startsWith(own) && !entry.toString().contains("security"));
-        }
         return Stream.of(Files.readString(module().resolve("target/classpath.txt"))
                         .strip()
                         .split(File.pathSeparator))

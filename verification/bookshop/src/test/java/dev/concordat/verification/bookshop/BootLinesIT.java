@@ -35,7 +35,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Runs the bookshop as one process on each Spring Boot line. The processes call each other in a ring, so transactions
+ * Runs the bookshop as one process on each {@link BootLine}. The processes call each other in a ring, so transactions
  * span Spring Boot 3 and 4 in both directions.
  */
 @Tag("long")
@@ -117,7 +117,7 @@ class BootLinesIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V3_5", "V4_0"})
+    @EnumSource
     void reportsHealthThroughTheActuator(BootLine line) {
         JsonNode health = JsonMapper.shared().readTree(get(line, "/actuator/health/concordat"));
 

@@ -21,7 +21,7 @@ final class SupportedBoot implements ApplicationContextInitializer<ConfigurableA
 
     private static final Logger LOG = LoggerFactory.getLogger(SupportedBoot.class);
     private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})\\b");
-    private static final int NEWEST_TESTED_MINOR = 1;
+    private static final int NEWEST_TESTED_MINOR = 2;
 
     @Override
     public void initialize(ConfigurableApplicationContext context) {
@@ -49,7 +49,7 @@ final class SupportedBoot implements ApplicationContextInitializer<ConfigurableA
         if (major != 4 && !(major == 3 && minor >= 5)) {
             throw new InvalidSettingException(
                     "Concordat does not support Spring Boot " + boot + ": use Spring Boot 3.5 with dev.concordat:"
-                            + BOOT_3_STARTER + ", or Spring Boot 4.0 or 4.1 with dev.concordat:" + BOOT_4_STARTER + ".",
+                            + BOOT_3_STARTER + ", or Spring Boot 4.0 to 4.2 with dev.concordat:" + BOOT_4_STARTER + ".",
                     "Change the Spring Boot version in the application's build.");
         }
         String right = major == 3 ? BOOT_3_STARTER : BOOT_4_STARTER;
@@ -61,7 +61,7 @@ final class SupportedBoot implements ApplicationContextInitializer<ConfigurableA
                     "Make it the only Concordat starter among the application's dependencies.");
         }
         if (major == 4 && minor > NEWEST_TESTED_MINOR) {
-            LOG.warn("This version of Concordat is tested with Spring Boot 3.5, 4.0 and 4.1 only, version={}", boot);
+            LOG.warn("This version of Concordat is tested with Spring Boot 3.5 and 4.0 to 4.2 only, version={}", boot);
         }
     }
 }

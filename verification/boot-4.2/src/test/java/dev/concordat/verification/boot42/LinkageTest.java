@@ -1,0 +1,25 @@
+package dev.concordat.verification.boot42;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.verification.support.Linkage;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootVersion;
+import org.springframework.util.ClassUtils;
+
+/** Checks the artifacts for applications, which are compiled against Spring Boot 4.1, against 4.2. */
+class LinkageTest {
+
+    @Test
+    void everyClassLinks() throws IOException {
+        assertThat(SpringBootVersion.getVersion()).startsWith("4.2.");
+        assertThat(Linkage.problems("Jackson2Json")).isEmpty();
+    }
+
+    @Test
+    void bringsNoSecondJackson() {
+        assertThat(ClassUtils.isPresent("com.fasterxml.jackson.databind.ObjectMapper", null))
+                .isFalse();
+    }
+}
