@@ -24,6 +24,7 @@ record Release(Path directory) {
     private static final String COORDINATOR = "coordinator/target/concordat-coordinator.jar";
     private static final List<String> STARTER = List.of(
             "participant-starter/target/concordat-spring-boot-starter-0.1.0-SNAPSHOT.jar",
+            "participant-starter/core/target/concordat-participant-core-0.1.0-SNAPSHOT.jar",
             "protocol/target/concordat-protocol-0.1.0-SNAPSHOT.jar",
             "db-migrations/target/concordat-db-migrations-0.1.0-SNAPSHOT.jar");
 
@@ -42,7 +43,7 @@ record Release(Path directory) {
 
     /** The starter and the modules that it depends on. */
     List<Path> starter() {
-        return STARTER.stream().map(this::kept).toList();
+        return STARTER.stream().map(this::kept).filter(Files::exists).toList();
     }
 
     private Path kept(String jar) {
@@ -65,7 +66,10 @@ record Release(Path directory) {
                     new Release(Files.createTempDirectory(Files.createDirectories(directory.getParent()), "draft-"));
             Files.copy(source.resolve(COORDINATOR), draft.coordinator());
             for (String jar : STARTER) {
-                Files.copy(source.resolve(jar), draft.kept(jar));
+                // The first releases have no separate core.
+                if (Files.exists(source.resolve(jar))) {
+                    Files.copy(source.resolve(jar), draft.kept(jar));
+                }
             }
             Files.move(draft.directory, directory);
         }

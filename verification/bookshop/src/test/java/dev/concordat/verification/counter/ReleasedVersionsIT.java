@@ -21,11 +21,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests that a service with a released starter and one with this build's starter share transactions, under a
  * coordinator of either version. Neither has a setting that selects how phase two is delivered. {@code -Dreleases}
- * lists the commits to test.
+ * lists the commits to test; the default is the latest release.
  */
 @Tag("long")
 class ReleasedVersionsIT {
@@ -35,8 +36,11 @@ class ReleasedVersionsIT {
     /** This release predates conversations. */
     private static final String FIRST_RELEASE = "d2658bf";
 
+    /** The last release whose starter knows only one cluster. */
+    private static final String SINGLE_CLUSTER_RELEASE = "ed79d6b0";
+
     static Stream<String> releases() {
-        return Stream.of(System.getProperty("releases", "ed79d6b0").split(","));
+        return Stream.of(System.getProperty("releases", "f755560d").split(","));
     }
 
     @ParameterizedTest
@@ -64,7 +68,8 @@ class ReleasedVersionsIT {
     }
 
     @ParameterizedTest
-    @MethodSource("releases")
+    @ValueSource(strings = SINGLE_CLUSTER_RELEASE)
+    @Tag("exhaustive")
     void releasedStarterInTheMiddleOfAChainCommitsOnlyAtTheDefaultCluster(String commit, @TempDir Path data)
             throws Exception {
         try (ProcessLeash leash = ProcessLeash.around(data);
