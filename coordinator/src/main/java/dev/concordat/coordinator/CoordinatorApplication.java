@@ -1,8 +1,8 @@
 package dev.concordat.coordinator;
 
 import dev.concordat.coordinator.cli.Shell;
-import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LastResort;
+import dev.concordat.coordinator.log.ProcessHalt;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -55,9 +55,12 @@ public class CoordinatorApplication {
         System.setProperty("spring.backgroundpreinitializer.ignore", "true");
         haveTwoCarriers();
         EscapedKeyValues.install();
-        Thread.setDefaultUncaughtExceptionHandler(new LastResort(Halt.process()));
+        ProcessHalt halt = new ProcessHalt();
+        Thread.setDefaultUncaughtExceptionHandler(new LastResort(halt));
         try {
-            SpringApplication.run(CoordinatorApplication.class, ConfigLocations.withHints(arguments));
+            SpringApplication application = new SpringApplication(CoordinatorApplication.class);
+            application.addInitializers(context -> context.getBeanFactory().registerSingleton("halt", halt));
+            application.run(ConfigLocations.withHints(arguments));
         } catch (RuntimeException reported) {
             // Already reported on stderr. Exit, so that the threads of an opened log do not keep the process alive.
             System.exit(COULD_NOT_START);

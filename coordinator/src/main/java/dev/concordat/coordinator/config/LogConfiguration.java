@@ -4,8 +4,8 @@ import dev.concordat.coordinator.cluster.ClusterName;
 import dev.concordat.coordinator.health.NodeVitals;
 import dev.concordat.coordinator.history.Backlog;
 import dev.concordat.coordinator.log.ClusterMembership;
-import dev.concordat.coordinator.log.Halt;
 import dev.concordat.coordinator.log.LogObserver;
+import dev.concordat.coordinator.log.ProcessHalt;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.log.SharedRelay;
 import dev.concordat.coordinator.log.raft.RaftOptions;
@@ -65,7 +65,10 @@ class LogConfiguration {
             ObjectProvider<Backlog> history,
             Restore restore,
             NamedBundles bundles,
-            ServerProperties server) {
+            ServerProperties server,
+            ObjectProvider<ProcessHalt> ofProcess) {
+        ProcessHalt halt = ofProcess.getIfAvailable(ProcessHalt::new);
+        halt.useDirectory(directory.path());
         FreeAddress.check(server);
         settings.members().stream()
                 .filter(member -> member.node().equals(settings.node()))
@@ -80,7 +83,7 @@ class LogConfiguration {
         level.check();
         List<LogObserver> observers =
                 Stream.concat(Stream.of(feed, level), history.stream()).toList();
-        return new OpenedLog(RatisLog.open(options, observers, vitals, Halt.process()));
+        return new OpenedLog(RatisLog.open(options, observers, vitals, halt));
     }
 
     /** Holds the open log, from which the beans for its interfaces are derived. */

@@ -46,6 +46,7 @@ public final class Replica {
     private final long incarnation;
     private final List<LogObserver> observers;
     private final AtomicLong sequences = new AtomicLong();
+    private final AtomicLong commands = new AtomicLong();
     private final ConcurrentMap<Long, Expected> waiting = new ConcurrentHashMap<>();
     private volatile Applied applied = new Applied(NOTHING, CoordinatorState.empty());
 
@@ -62,6 +63,11 @@ public final class Replica {
 
     public Applied applied() {
         return applied;
+    }
+
+    /** Returns how many commands this process has applied, which also grows in the middle of an entry. */
+    public long appliedCommands() {
+        return commands.get();
     }
 
     /** Registers a pending append. {@link #entry} creates the entry that completes it, {@link #forget} abandons it. */
@@ -98,6 +104,7 @@ public final class Replica {
             for (Command command : part.commands()) {
                 Transition transition = Protocol.apply(state, command, entry.leaderTime());
                 state = transition.state();
+                commands.incrementAndGet();
                 ofPart.add(transition.reply());
                 effects.addAll(transition.effects());
             }

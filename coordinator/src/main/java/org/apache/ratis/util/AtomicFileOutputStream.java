@@ -4,7 +4,7 @@ import java.io.File;
 import java.io.FileOutputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -133,8 +133,9 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
             throw e;
         }
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        try (FileChannel directory =
-                FileChannel.open(Objects.requireNonNull(target.getParent()), StandardOpenOption.READ)) {
+        // Ratis interrupts threads that may be writing the vote, which would make a FileChannel fail.
+        try (AsynchronousFileChannel directory =
+                AsynchronousFileChannel.open(Objects.requireNonNull(target.getParent()), StandardOpenOption.READ)) {
             directory.force(true);
         }
     }

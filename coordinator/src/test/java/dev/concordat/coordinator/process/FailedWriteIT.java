@@ -31,6 +31,7 @@ class FailedWriteIT {
             assertThat(node.exitCode(Duration.ofSeconds(60))).isEqualTo(2);
         }
         try (NodeProcess node = start("")) {
+            assertThat(node.output()).containsPattern("halted before this start.*the log cannot be written");
             assertThat(node.get("/v1/transactions/" + last).body()).contains("\"decision\":\"commit\"");
         }
     }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /**
  * Manages the file {@code node.id}, which records the node and cluster that a data directory belongs to, and whether
  * that node has ever participated. A node whose log was wiped, swapped or copied has lost its votes and must not vote
- * under its old name (S19).
+ * under its old name (S19). Thread-safe.
  */
 final class NodeIdentity {
 
@@ -97,14 +97,14 @@ final class NodeIdentity {
     }
 
     /** Records that the node participates from now on. */
-    void joined() throws IOException {
+    synchronized void joined() throws IOException {
         if (!is(JOINED)) {
             write(true, is(MEMBER));
         }
     }
 
     /** Records that the node has been a member. If it is not a member later, it must have been removed. */
-    void member() throws IOException {
+    synchronized void member() throws IOException {
         if (!is(MEMBER)) {
             write(is(JOINED), true);
         }

@@ -95,7 +95,15 @@ public final class RatisLog implements ReplicatedLog {
         DiskMonitor floor = new DiskMonitor(options.dataDir(), options.minFreeBytes(), watching.probe(), vitals);
         HeapMonitor heap = new HeapMonitor(new OldGeneration(), vitals);
         this.watchdog = new Watchdog(
-                division, floor, heap, this::snapshotSoon, this::seekRoom, vitals, membershipCheck, watching.halt());
+                division,
+                replica::appliedCommands,
+                floor,
+                heap,
+                this::snapshotSoon,
+                this::seekRoom,
+                vitals,
+                membershipCheck,
+                watching.halt());
     }
 
     /**

@@ -37,6 +37,16 @@ final class WatchPolicy {
     private int unflushed;
     private int unapplied;
     private int closed;
+    private long appliedCommands;
+
+    /** Counts any applied command as progress, because one entry can have thousands and may block the sampling. */
+    void recordAppliedCommands(long total) {
+        if (total != appliedCommands) {
+            appliedCommands = total;
+            unapplied = 0;
+            unanswered = 0;
+        }
+    }
 
     /**
      * Evaluates one check.

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.server.DivisionInfo;
@@ -30,6 +31,7 @@ final class Watchdog implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final RaftServer.Division division;
+    private final LongSupplier appliedCommands;
     private final DiskMonitor floor;
     private final HeapMonitor heap;
     private final Runnable snapshot;
@@ -54,6 +56,7 @@ final class Watchdog implements AutoCloseable {
      */
     Watchdog(
             RaftServer.Division division,
+            LongSupplier appliedCommands,
             DiskMonitor floor,
             HeapMonitor heap,
             Runnable snapshot,
@@ -62,6 +65,7 @@ final class Watchdog implements AutoCloseable {
             MembershipCheck membershipCheck,
             Halt halt) {
         this.division = division;
+        this.appliedCommands = appliedCommands;
         this.membershipCheck = membershipCheck;
         this.floor = floor;
         this.heap = heap;
@@ -133,6 +137,7 @@ final class Watchdog implements AutoCloseable {
 
     private void judge() throws InterruptedException {
         Thread.sleep(INTERVAL);
+        policy.recordAppliedCommands(appliedCommands.getAsLong());
         WatchPolicy.Progress progress = policy.look(answer.getAndSet(null));
         // The log of a removed node has stopped permanently, and the node stays up to report its removal.
         judge(membershipCheck.decides() ? new WatchPolicy.Progress.Moving() : progress);

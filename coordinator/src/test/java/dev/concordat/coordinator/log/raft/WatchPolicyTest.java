@@ -33,6 +33,15 @@ class WatchPolicyTest {
     }
 
     @Test
+    void entryThatIsAppliedSlowlyIsNotStuck() {
+        for (int check = 0; check < 10 * WatchPolicy.PATIENCE; check++) {
+            policy.recordAppliedCommands(check / 3);
+            assertThat(policy.look(open(9, 9, 9, 4))).isInstanceOf(Progress.Moving.class);
+        }
+        assertThat(after(WatchPolicy.PATIENCE, i -> open(9, 9, 9, 4))).isInstanceOf(Progress.Stuck.class);
+    }
+
+    @Test
     void aDiskThatNeedsFiveSecondsForAFlushIsNotStuck() {
         assertThat(after(200, i -> open(i + 5, i / 5, i / 5, i / 5))).isNotInstanceOf(Progress.Stuck.class);
     }

@@ -37,6 +37,7 @@ class WatchdogTest {
 
         try (Watchdog watchdog = new Watchdog(
                 division(),
+                () -> 0,
                 disk,
                 heap,
                 () -> {},
