@@ -5,6 +5,10 @@ server:
   shutdown: graceful
   server-header: ""
   tomcat:
+    # 4,096 each for polls, for requests that wait for locks, and for everything else.
+    max-connections: 12288
+    # A burst of new connections must not make the kernel drop those of other clients.
+    accept-count: 4096
     # Participants and initiators keep their connections; the default closes them after 100 requests.
     max-keep-alive-requests: -1
     keep-alive-timeout: 60s

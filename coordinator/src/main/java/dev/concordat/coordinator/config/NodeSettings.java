@@ -29,6 +29,7 @@ record NodeSettings(
         Duration electionTimeout,
         boolean joins,
         Policy policy,
+        Duration maxLockTtl,
         Duration awaitLimit,
         AllowedUrls allowedUrls,
         AccessRules accessRules,

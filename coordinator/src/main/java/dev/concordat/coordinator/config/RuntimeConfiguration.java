@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.config;
 
 import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.health.OldGeneration;
 import dev.concordat.coordinator.log.ReplicatedLog;
 import dev.concordat.coordinator.runtime.Admission;
 import dev.concordat.coordinator.runtime.AdmissionLimiter;
@@ -9,10 +10,12 @@ import dev.concordat.coordinator.runtime.CompletionWatch;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.GroupCommit;
+import dev.concordat.coordinator.runtime.LockRequestLimiter;
 import dev.concordat.coordinator.runtime.LockService;
 import dev.concordat.coordinator.runtime.LockWatch;
 import dev.concordat.coordinator.runtime.LogAccess;
 import dev.concordat.coordinator.runtime.PolicyAdoption;
+import dev.concordat.coordinator.runtime.Polls;
 import dev.concordat.coordinator.runtime.Proposer;
 import dev.concordat.coordinator.runtime.VotingRound;
 import java.time.Duration;
@@ -85,8 +88,20 @@ class RuntimeConfiguration {
 
     @Bean
     LockService lockService(
-            LogAccess log, LockWatch watch, NodeVitals vitals, AdmissionLimiter workload, InstantSource clock) {
-        return new LockService(log, watch, new Admission(MAX_UNFINISHED, vitals, workload), clock);
+            LogAccess log,
+            LockWatch watch,
+            NodeVitals vitals,
+            AdmissionLimiter workload,
+            InstantSource clock,
+            Polls polls,
+            NodeSettings settings) {
+        return new LockService(
+                log,
+                watch,
+                new Admission(MAX_UNFINISHED, vitals, workload),
+                clock,
+                new LockRequestLimiter(new OldGeneration().maxBytes(), polls::open),
+                settings.maxLockTtl());
     }
 
     @Bean

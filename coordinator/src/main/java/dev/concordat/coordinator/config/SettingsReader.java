@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +21,7 @@ import org.springframework.util.unit.DataSize;
 final class SettingsReader {
 
     private static final Duration LONGEST = Duration.ofDays(365);
+    private static final Duration DEFAULT_LOCK_TTL = Duration.ofDays(7);
     private static final Duration LONGEST_AWAIT = Duration.ofMinutes(1);
 
     /** With a shorter timeout, every process pause triggers an election. */
@@ -68,6 +70,7 @@ final class SettingsReader {
                         LONGEST_ELECTION),
                 raft.joins(),
                 policy(),
+                maxLockTtl(),
                 within("concordat.await-limit", properties.awaitLimit(), Duration.ZERO, LONGEST_AWAIT),
                 allowedUrls(),
                 rules,
@@ -147,6 +150,12 @@ final class SettingsReader {
                 "concordat.url",
                 "'" + url + "' is not an address",
                 "Write http://host:port, as clients reach this node");
+    }
+
+    private Duration maxLockTtl() {
+        return properties.maxLockTtl() == null
+                ? Collections.max(List.of(DEFAULT_LOCK_TTL, properties.maxLifetime()))
+                : within("concordat.max-lock-ttl", properties.maxLockTtl(), Duration.ofSeconds(1), LONGEST);
     }
 
     private Policy policy() {

@@ -2,14 +2,12 @@ package dev.concordat.coordinator.deadlock;
 
 import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Transactions that each wait for the next, and the last for the first. */
@@ -26,60 +24,26 @@ record Cycle(List<WaitEdge> edges) {
                 .isEmpty();
     }
 
-    /** Returns the wait of the transaction with the greatest id: the youngest, and the same on every leader. */
+    /**
+     * Returns the wait of the transaction with the greatest id: the youngest, and the same on every leader. A request
+     * that is only ahead in a queue does not count, because the next one may close the same cycle.
+     */
     WaitEdge victim() {
-        return Collections.max(edges, Comparator.comparing(WaitEdge::waiter));
+        return youngest(edge -> edge.from().request() == null).orElseThrow();
     }
 
-    /** Describes the cycle, beginning with the victim. */
-    String describe() {
+    Optional<WaitEdge> youngest(Predicate<WaitEdge> eligible) {
+        return edges.stream().filter(eligible).max(Comparator.comparing(WaitEdge::waiter));
+    }
+
+    /** Describes the cycle, beginning with the given wait. */
+    String describe(WaitEdge first, Function<TransactionId, String> names) {
         List<WaitEdge> ordered = new ArrayList<>(edges);
-        Collections.rotate(ordered, -edges.indexOf(victim()));
+        Collections.rotate(ordered, -edges.indexOf(first));
         String text = ordered.stream()
-                .map(edge -> edge.waiter() + " waits for " + edge.holder() + " on " + edge.resource())
+                .map(edge -> names.apply(edge.waiter()) + " waits for " + names.apply(edge.holder()) + " on "
+                        + edge.resource().get())
                 .collect(Collectors.joining("; "));
         return text.length() <= MAX_DESCRIPTION ? text : text.substring(0, MAX_DESCRIPTION) + "...";
-    }
-
-    /** Returns cycles such that removing their victims leaves none. No victim is part of a later cycle. */
-    static List<Cycle> among(Collection<WaitEdge> edges) {
-        Map<TransactionId, List<WaitEdge>> waiting = new TreeMap<>();
-        edges.forEach(edge ->
-                waiting.computeIfAbsent(edge.waiter(), id -> new ArrayList<>()).add(edge));
-        List<Cycle> cycles = new ArrayList<>();
-        while (!waiting.isEmpty()) {
-            walk(waiting).ifPresent(cycle -> {
-                cycles.add(cycle);
-                waiting.remove(cycle.victim().waiter());
-            });
-        }
-        return cycles;
-    }
-
-    /** Searches depth first from one transaction, and removes those that lead to no cycle. */
-    private static Optional<Cycle> walk(Map<TransactionId, List<WaitEdge>> waiting) {
-        List<WaitEdge> path = new ArrayList<>();
-        Map<TransactionId, Integer> positions = new HashMap<>();
-        TransactionId current = waiting.keySet().iterator().next();
-        while (true) {
-            positions.put(current, path.size());
-            Optional<WaitEdge> next = waiting.getOrDefault(current, List.of()).stream()
-                    .filter(edge -> waiting.containsKey(edge.holder()))
-                    .findFirst();
-            if (next.isEmpty()) {
-                waiting.remove(current);
-                if (path.isEmpty()) {
-                    return Optional.empty();
-                }
-                current = path.removeLast().waiter();
-                continue;
-            }
-            path.add(next.get());
-            current = next.get().holder();
-            Integer start = positions.get(current);
-            if (start != null) {
-                return Optional.of(new Cycle(List.copyOf(path.subList(start, path.size()))));
-            }
-        }
     }
 }

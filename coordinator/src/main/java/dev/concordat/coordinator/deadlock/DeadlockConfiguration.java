@@ -6,6 +6,7 @@ import dev.concordat.coordinator.loop.Loop;
 import dev.concordat.coordinator.observability.CoordinatorMetric;
 import dev.concordat.coordinator.runtime.AppliedFeed;
 import dev.concordat.coordinator.runtime.LogAccess;
+import dev.concordat.coordinator.security.AccessRules;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
@@ -22,13 +23,15 @@ class DeadlockConfiguration {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     @Bean
-    DeadlockDetector deadlockDetector(LogAccess log, AppliedFeed feed, InstantSource clock, MeterRegistry meters) {
+    DeadlockDetector deadlockDetector(
+            LogAccess log, AppliedFeed feed, InstantSource clock, MeterRegistry meters, AccessRules access) {
         DeadlockDetector detector = new DeadlockDetector(
                 log::applied,
                 log::apply,
                 clock,
                 System::nanoTime,
-                UUID.randomUUID().toString());
+                UUID.randomUUID().toString(),
+                access.hasPrincipals());
         feed.subscribe(detector);
         FunctionCounter.builder(CoordinatorMetric.DEADLOCKS.getName(), detector, DeadlockDetector::broken)
                 .description(CoordinatorMetric.DEADLOCKS.description())
@@ -46,7 +49,7 @@ class DeadlockConfiguration {
 
     @Bean(destroyMethod = "close")
     Loop deadlockSearch(DeadlockDetector detector) {
-        return Loop.start(Thread.ofVirtual().name("deadlocks"), () -> {
+        return Loop.start(Thread.ofPlatform().daemon().name("deadlocks"), () -> {
             Thread.sleep(INTERVAL);
             detector.detect();
         });

@@ -7,27 +7,34 @@ import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.Decided;
 import dev.concordat.coordinator.transaction.Effect;
+import dev.concordat.coordinator.transaction.LockWaits;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.TransactionEvent;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.DeadlockView;
+import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.WaitsRequest;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,10 +53,14 @@ final class DeadlockDetector implements AppliedListener {
     /** Longer than a victim's instances need to report again. */
     private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
 
+    /** A search is followed by this many times its duration without one, however many reports arrive. */
+    private static final int PAUSE_FACTOR = 9;
+
     private final Supplier<CoordinatorState> state;
     private final Function<Command, Reply> log;
     private final InstantSource clock;
     private final LongSupplier nanos;
+    private final boolean hasPrincipals;
 
     /** Guards the graph, the victims and the recent deadlocks. It is not held while an abort is written. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -58,12 +69,20 @@ final class DeadlockDetector implements AppliedListener {
     private final ReentrantLock round = new ReentrantLock();
 
     private final WaitGraph graph;
-    private final Map<String, Victim> victims = new LinkedHashMap<>();
+    private final Map<Notified, Notice> victims = new LinkedHashMap<>();
     private final Deque<DeadlockView> recent = new ArrayDeque<>();
     private final AtomicLong broken = new AtomicLong();
     private volatile boolean leads;
 
-    private record Victim(DeadlockView deadlock, long nanos) {}
+    /** The result of the last search, and the earliest time of the next. Guarded by {@link #round}. */
+    private List<Victim> chosen = List.of();
+
+    private long nextSearch;
+
+    /** A victim, and the one participant that may learn of it; null for all. */
+    private record Notified(String transaction, @Nullable String participant) {}
+
+    private record Notice(DeadlockView deadlock, long nanos) {}
 
     /** Deadlocks, and the receipt for the next report. */
     record Findings(List<DeadlockView> deadlocks, String receipt) {}
@@ -73,12 +92,15 @@ final class DeadlockDetector implements AppliedListener {
             Function<Command, Reply> log,
             InstantSource clock,
             LongSupplier nanos,
-            String epoch) {
+            String epoch,
+            boolean hasPrincipals) {
         this.graph = new WaitGraph(epoch);
         this.state = state;
         this.log = log;
         this.clock = clock;
         this.nanos = nanos;
+        this.nextSearch = nanos.getAsLong();
+        this.hasPrincipals = hasPrincipals;
     }
 
     boolean leads() {
@@ -92,21 +114,22 @@ final class DeadlockDetector implements AppliedListener {
             return request;
         });
         if (!request.waits().isEmpty()) {
-            detect(victim ->
-                    request.waits().stream().anyMatch(wait -> wait.transaction().equals(victim.value())));
+            Set<String> waiters =
+                    request.waits().stream().map(WaitsRequest.Wait::transaction).collect(Collectors.toSet());
+            detect(victim -> waiters.contains(victim.id().value()));
         }
         return locked(() -> new Findings(
                 request.waits().stream()
                         .map(WaitsRequest.Wait::transaction)
                         .distinct()
-                        .flatMap(waiter -> deadlockOf(waiter).stream())
+                        .flatMap(waiter -> deadlockOf(waiter, request.participant()).stream())
                         .toList(),
                 graph.receipt()));
     }
 
     /** The log also has the victims of earlier leaders, and those whose abort was written but reported as failed. */
-    private Optional<DeadlockView> deadlockOf(String waiter) {
-        Victim known = victims.get(waiter);
+    private Optional<DeadlockView> deadlockOf(String waiter, String participant) {
+        Notice known = victims.getOrDefault(new Notified(waiter, null), victims.get(new Notified(waiter, participant)));
         if (known != null) {
             return Optional.of(known.deadlock());
         }
@@ -134,8 +157,7 @@ final class DeadlockDetector implements AppliedListener {
 
     /** Breaks the cycles whose victims wait for a transaction lock, and so learn of their abort from the log. */
     void detect() {
-        detect(victim -> state.get().locks().waits().stream()
-                .anyMatch(wait -> wait.waiter().equals(victim)));
+        detect(victim -> victim.onlyAt() == null && state.get().locks().isWaiting(victim.id()));
     }
 
     /**
@@ -144,36 +166,71 @@ final class DeadlockDetector implements AppliedListener {
      * @param learnsNow selects the victims that learn of their abort immediately. Any other might get its database lock
      *     first, and prepare a branch that the abort does not list; it is aborted with its own next report
      */
-    private void detect(Predicate<TransactionId> learnsNow) {
+    private void detect(Predicate<Victim> learnsNow) {
         if (!leads || !round.tryLock()) {
             return;
         }
         try {
-            locked(this::deadlocks).stream()
-                    .filter(cycle -> learnsNow.test(cycle.victim().waiter()))
-                    .forEach(this::abortVictim);
+            long start = nanos.getAsLong();
+            if (start - nextSearch >= 0) {
+                chosen = locked(this::search);
+                long end = nanos.getAsLong();
+                nextSearch = end + Math.min(PAUSE_FACTOR * (end - start), WaitGraph.MAX_AGE.toNanos());
+            }
+            abortAll(chosen.stream().filter(learnsNow).toList());
         } finally {
             round.unlock();
         }
     }
 
-    private List<Cycle> deadlocks() {
+    private List<Victim> search() {
         long now = nanos.getAsLong();
         victims.values().removeIf(victim -> now - victim.nanos() > VICTIM_RETENTION.toNanos());
         CoordinatorState applied = state.get();
-        return graph.deadlocks(
-                applied.locks().waits(),
-                id -> victims.containsKey(id.value()) || applied.table().find(id) instanceof Decided,
-                now);
+        return graph.deadlocks(reported -> LockWaits.of(applied.locks(), reported), this::isEnding, now).stream()
+                .map(cycle -> hasPrincipals ? Victim.verified(cycle, applied) : Victim.youngest(cycle))
+                .toList();
     }
 
-    private void abortVictim(Cycle cycle) {
-        WaitEdge wait = cycle.victim();
-        DeadlockView deadlock = new DeadlockView(wait.waiter().value(), cycle.describe(), clock.instant());
+    private boolean isEnding(WaitEdge edge) {
+        return isEnding(edge.waiter())
+                || isEnding(edge.holder())
+                || victims.containsKey(new Notified(edge.waiter().value(), edge.reporter()));
+    }
+
+    private boolean isEnding(TransactionId id) {
+        return victims.containsKey(new Notified(id.value(), null))
+                || state.get().table().find(id) instanceof Decided;
+    }
+
+    private void abortAll(List<Victim> due) {
+        if (due.isEmpty()) {
+            return;
+        }
+        Map<String, Map<BranchId, BranchSpec>> blocking = locked(graph::blockingBranches);
+        for (Victim victim : due) {
+            if (locked(() -> victim.cycle().edges().stream().noneMatch(this::isEnding))) {
+                abortVictim(
+                        victim,
+                        blocking.getOrDefault(victim.id().value(), Map.of()).values());
+            }
+        }
+    }
+
+    private void abortVictim(Victim victim, Collection<BranchSpec> blocking) {
+        DeadlockView deadlock = new DeadlockView(victim.id().value(), victim.describe(), clock.instant());
+        DeadlockView shown = hasPrincipals
+                ? new DeadlockView(deadlock.victim(), victim.describeWithoutOtherIds(), deadlock.at())
+                : deadlock;
         // Only its own cluster may decide a transaction. Without an entry, the failed statement makes the initiator
         // abort.
-        if (!wait.isForeign() && state.get().nodes().level() >= FeatureLevels.neededByLocks()) {
-            abort(wait.waiter(), deadlock.cycle());
+        if (victim.onlyAt() == null
+                && !victim.edge().isForeign()
+                && state.get().nodes().level() >= FeatureLevels.neededByLocks()) {
+            abort(
+                    victim.id(),
+                    shown.cycle(),
+                    blocking.stream().limit(Limits.MAX_BRANCHES).toList());
         }
         broken.incrementAndGet();
         LOGGER.atWarn()
@@ -185,13 +242,13 @@ final class DeadlockDetector implements AppliedListener {
             if (recent.size() > RECENT) {
                 recent.removeLast();
             }
-            return victims.put(deadlock.victim(), new Victim(deadlock, nanos.getAsLong())) == null;
+            return victims.put(new Notified(deadlock.victim(), victim.onlyAt()), new Notice(shown, nanos.getAsLong()))
+                    == null;
         });
     }
 
     /** The abort lists the blocking branches, so that they are rolled back even if the initiator is gone. */
-    private void abort(TransactionId victim, String cycle) {
-        List<BranchSpec> blocking = locked(() -> graph.blockingBranches(victim));
+    private void abort(TransactionId victim, String cycle, List<BranchSpec> blocking) {
         if (log.apply(new Command.DecideAbort(victim, AbortReason.DEADLOCK, cycle, blocking)) instanceof Reply.Rejected
                 && !blocking.isEmpty()) {
             var unused = log.apply(new Command.DecideAbort(victim, AbortReason.DEADLOCK, cycle, List.of()));

@@ -2,8 +2,8 @@ package dev.concordat.coordinator.deadlock;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.LockWait;
+import dev.concordat.coordinator.transaction.LockWait.Vertex;
 import dev.concordat.protocol.BranchId;
-import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
@@ -19,9 +19,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -110,23 +114,32 @@ final class WaitGraph {
     /**
      * Returns the confirmed cycles.
      *
-     * @param locks the waits for transaction locks at this moment
-     * @param isEnding whether a transaction is decided or a victim, so that it will release its locks
+     * @param locks returns the current waits for transaction locks, given the transactions in reported waits
+     * @param isEnding whether a wait will end anyway, because one of its transactions is decided or a victim
      */
-    List<Cycle> deadlocks(List<LockWait> locks, Predicate<TransactionId> isEnding, long nanos) {
+    List<Cycle> deadlocks(
+            Function<Set<TransactionId>, List<LockWait>> locks, Predicate<WaitEdge> isEnding, long nanos) {
         expire(nanos);
         sequence++;
-        lockWaits = since(locks, lockWaits);
         List<WaitEdge> edges = new ArrayList<>();
-        lockWaits.forEach((wait, from) -> edges.add(new WaitEdge(
-                wait.waiter(), wait.holder(), "the lock '" + wait.lock() + "'", false, new Sighting(from, sequence))));
         Map<String, Holder> sessions = sessions();
         reports.values().forEach(report -> report.waits()
                 .forEach((wait, from) -> edge(report, wait, new Sighting(from, report.observedAfter()), sessions)
                         .ifPresent(edges::add)));
-        edges.removeIf(edge ->
-                edge.waiter().equals(edge.holder()) || isEnding.test(edge.waiter()) || isEnding.test(edge.holder()));
-        return Cycle.among(edges).stream().filter(Cycle::isConfirmed).toList();
+        Set<TransactionId> reported = edges.stream()
+                .flatMap(edge -> Stream.of(edge.waiter(), edge.holder()))
+                .collect(Collectors.toCollection(TreeSet::new));
+        lockWaits = since(locks.apply(reported), lockWaits);
+        lockWaits.forEach((wait, from) -> edges.add(new WaitEdge(
+                wait.waiter(),
+                wait.blocker(),
+                () -> "the lock '" + wait.lock() + "'",
+                null,
+                false,
+                new Sighting(from, sequence))));
+        edges.removeIf(edge -> edge.from().equals(edge.to()) || isEnding.test(edge));
+        return new CycleSearch(edges)
+                .cycles().stream().filter(Cycle::isConfirmed).toList();
     }
 
     private Map<String, Holder> sessions() {
@@ -140,17 +153,19 @@ final class WaitGraph {
     }
 
     private static Optional<WaitEdge> edge(Report report, Wait wait, Sighting seen, Map<String, Holder> sessions) {
-        TransactionId waiter = new TransactionId(wait.transaction());
-        String resource = Objects.requireNonNullElse(wait.tables(), "a database lock") + " in " + report.participant();
-        boolean isForeign = wait.cluster() != null;
         String prepared = wait.holder().transaction();
-        if (prepared != null) {
-            return Optional.of(new WaitEdge(waiter, new TransactionId(prepared), resource, isForeign, seen));
-        }
-        return Optional.ofNullable(sessions.get(
-                        wait.holder().server() + "/" + wait.holder().pid()))
-                .map(holder ->
-                        new WaitEdge(waiter, holder.transaction(), resource, isForeign, seen.and(holder.seen())));
+        Holder blocking = prepared != null
+                ? new Holder(new TransactionId(prepared), seen)
+                : sessions.get(wait.holder().server() + "/" + wait.holder().pid());
+        return Optional.ofNullable(blocking)
+                .map(holder -> new WaitEdge(
+                        Vertex.of(new TransactionId(wait.transaction())),
+                        Vertex.of(holder.transaction()),
+                        () -> Objects.requireNonNullElse(wait.tables(), "a database lock") + " in "
+                                + report.participant(),
+                        report.participant(),
+                        wait.cluster() != null,
+                        seen.and(holder.seen())));
     }
 
     private static @Nullable BranchSpec prepared(WaitsRequest.Holder holder) {
@@ -160,14 +175,19 @@ final class WaitGraph {
                         new BranchId(holder.branch()), new ParticipantName(holder.participant()), null, Vote.PREPARED);
     }
 
-    /** Returns the prepared branches of a transaction that reported statements wait for. */
-    List<BranchSpec> blockingBranches(TransactionId holder) {
-        Map<BranchId, BranchSpec> branches = new TreeMap<>();
+    /** Returns the prepared branches that reported statements wait for, by transaction id. */
+    Map<String, Map<BranchId, BranchSpec>> blockingBranches() {
+        Map<String, Map<BranchId, BranchSpec>> found = new HashMap<>();
         reports.values().stream()
                 .flatMap(report -> report.waits().keySet().stream())
-                .filter(wait -> holder.value().equals(wait.holder().transaction()))
-                .flatMap(wait -> Stream.ofNullable(prepared(wait.holder())))
-                .forEach(branch -> branches.putIfAbsent(branch.branch(), branch));
-        return branches.values().stream().limit(Limits.MAX_BRANCHES).toList();
+                .map(Wait::holder)
+                .forEach(holder -> {
+                    BranchSpec branch = prepared(holder);
+                    if (branch != null && holder.transaction() != null) {
+                        found.computeIfAbsent(holder.transaction(), id -> new TreeMap<>())
+                                .putIfAbsent(branch.branch(), branch);
+                    }
+                });
+        return found;
     }
 }

@@ -124,7 +124,7 @@ public final class SnapshotCodec {
                                 + locks.records();
                         verify(record.getTrailer(), records, before);
                         return restore(header, transactions, summaries, instances, outages, nodes)
-                                .withLocks(locks.table());
+                                .withRestoredLocks(locks.table());
                     }
                     case HEADER, KIND_NOT_SET -> throw ValueCodec.unknown("record in a snapshot");
                 }

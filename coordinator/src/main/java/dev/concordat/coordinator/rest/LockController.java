@@ -30,6 +30,7 @@ import io.swagger.v3.oas.annotations.responses.ApiResponse;
 import io.swagger.v3.oas.annotations.tags.Tag;
 import jakarta.servlet.http.HttpServletRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -52,6 +53,9 @@ final class LockController {
     private static final Pattern TOKEN = Pattern.compile("[0-9]{1,18}");
     private static final int DEFAULT_PAGE = 50;
     private static final int MAX_PAGE = 500;
+
+    /** A page ends early once it lists this many waiters, which bounds the size of the response. */
+    private static final int MAX_WAITERS_OF_PAGE = 8_192;
 
     private final LockService locks;
     private final Identifiers identifiers;
@@ -168,9 +172,13 @@ final class LockController {
         LockName last = Parameters.parsed("after", after, LockName::new);
         LockViews views = new LockViews(locks.read(), Callers.of(http));
         List<LockName> names = views.state().locks().names(last, size + 1);
-        return new LocksView(
-                names.stream().limit(size).map(views::withWaiters).toList(),
-                names.size() > size ? names.get(size - 1).value() : null);
+        List<LockView> page = new ArrayList<>();
+        for (int waiters = 0; page.size() < Math.min(size, names.size()) && waiters < MAX_WAITERS_OF_PAGE; ) {
+            LockName name = names.get(page.size());
+            page.add(views.withWaiters(name));
+            waiters += views.state().locks().waitersFor(name).size();
+        }
+        return new LocksView(page, names.size() > page.size() ? page.getLast().name() : null);
     }
 
     private LockViews views(HttpServletRequest http) {

@@ -59,7 +59,7 @@ final class LockRequests implements BodyReaders {
         }
         return new TimedLockRequest(
                 holder,
-                fields.value("ttl", text -> Durations.parse(text, maxLifetime())),
+                fields.value("ttl", text -> Durations.parse(text, locks.maxTtl(), "concordat.max-lock-ttl")),
                 fields.optionalPositive("token"),
                 maxWait(fields));
     }
@@ -67,7 +67,10 @@ final class LockRequests implements BodyReaders {
     /** Unlike other durations, a wait may be zero. */
     private @Nullable Duration maxWait(JsonFields fields) {
         return fields.optionalValue(
-                "wait", text -> Durations.parse(text).isZero() ? Duration.ZERO : Durations.parse(text, maxLifetime()));
+                "wait",
+                text -> Durations.parse(text).isZero()
+                        ? Duration.ZERO
+                        : Durations.parse(text, maxLifetime(), "concordat.max-lifetime"));
     }
 
     private Duration maxLifetime() {

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.rest;
 
 import dev.concordat.coordinator.security.Caller;
+import dev.concordat.coordinator.security.Role;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.transaction.Header;
@@ -35,8 +36,12 @@ record LockViews(CoordinatorState state, Caller caller) {
                 : of(lock, waiters);
     }
 
+    /** A transaction without an owner is shown only to viewers, because any client that has its id can decide it. */
     boolean mayRead(LockHolder holder) {
-        return caller.mayRead(ownerOf(holder));
+        String owner = ownerOf(holder);
+        return (owner == null && holder instanceof LockHolder.Transaction)
+                ? caller.hasAny(Role.VIEWER)
+                : caller.mayRead(owner);
     }
 
     String describeHolder(Lock lock) {

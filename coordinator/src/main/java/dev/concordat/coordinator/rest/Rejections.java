@@ -108,8 +108,8 @@ final class Rejections {
                                 + " was not registered: any instance must be able to finish the branches of the others. Point both at the same database, or give each service its own concordat.participant.name.");
             case Rejection.DirectoryFull full ->
                 Problem.OVERLOADED.because(
-                        "The participant directory is full, so nothing was registered: remove instances that no"
-                                + " longer exist, and register again.");
+                        "The participant directory is full, so nothing was registered. It holds 10,000 participants and"
+                                + " 1,000 instances of each: remove instances that no longer exist, and register again.");
         };
     }
 

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.runtime;
 
 import dev.concordat.coordinator.health.NodeVitals;
+import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
 import dev.concordat.protocol.TransactionId;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +52,27 @@ public final class Admission {
      * @throws NoRoomException if less than half of the reserve is free
      */
     void admitAbort(TransactionId id, CoordinatorState own) {
+        admit(id, own, heapIfReserveIsHalfUsed());
+    }
+
+    /**
+     * Checks that an instance may register. Renewals and a participant's only running instance always may, because they
+     * finish transactions.
+     *
+     * @throws NoRoomException if less than half of the memory reserve is free
+     */
+    void admit(Command.Register registration, CoordinatorState own) {
+        NodeVitals.@Nullable Heap heap = heapIfReserveIsHalfUsed();
+        if (heap != null
+                && own.directory().find(registration.participant(), registration.instance()) == null
+                && own.directory().of(registration.participant()).stream().anyMatch(other -> other.isUp(own.now()))) {
+            throw new NoRoomException(heap.explanation());
+        }
+    }
+
+    private NodeVitals.@Nullable Heap heapIfReserveIsHalfUsed() {
         NodeVitals.@Nullable Heap heap = vitals.heap();
-        boolean isHalfUsed = heap != null && heap.low() && heap.freeBytes() < heap.floorBytes() / 2;
-        admit(id, own, isHalfUsed ? heap : null);
+        return heap != null && heap.low() && heap.freeBytes() < heap.floorBytes() / 2 ? heap : null;
     }
 
     private void admit(TransactionId id, CoordinatorState own, NodeVitals.@Nullable Heap tooLow) {

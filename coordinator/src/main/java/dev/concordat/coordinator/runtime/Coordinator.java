@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Coordinator {
 
+    private static final String DEADLOCK = AbortReason.DEADLOCK.wireName() + ": ";
+
     private final LogAccess log;
     private final CommitFlow commits;
     private final InquiryFlow inquiries;
@@ -176,8 +178,21 @@ public final class Coordinator {
         admission.admitAbort(id, log.applied());
         @Nullable String owner = asker.operator() == null ? names.writable(asker.principal()) : null;
         @Nullable String operator = names.writableNow(asker.operator());
+        // The initiator aborts a deadlock's victim if the leader could not verify the reports, or is of another
+        // cluster.
+        String cycle = text != null
+                        && text.startsWith(DEADLOCK)
+                        && log.applied().nodes().level() >= FeatureLevels.neededByLocks()
+                ? text.substring(DEADLOCK.length())
+                : null;
         return log.apply(new Command.DecideAbort(
-                id, AbortReason.REQUESTED, text, branches, owner, operator, writable(asker.trace())));
+                id,
+                cycle == null ? AbortReason.REQUESTED : AbortReason.DEADLOCK,
+                cycle == null ? text : cycle,
+                branches,
+                owner,
+                operator,
+                writable(asker.trace())));
     }
 
     /** Returns the current state of the transaction, or a rejection that explains why it is not available. */
@@ -236,6 +251,7 @@ public final class Coordinator {
 
     /** Registers an instance or renews its lease. {@link #canRead} must be true for the registration. */
     public Reply register(Command.Register registration) {
+        admission.admit(registration, log.applied());
         return log.apply(registration);
     }
 

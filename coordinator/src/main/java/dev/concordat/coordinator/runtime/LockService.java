@@ -24,9 +24,6 @@ import java.util.function.BooleanSupplier;
  */
 public final class LockService {
 
-    /** How often a waiting request checks that its client is still connected. */
-    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
-
     /** The number of waiters from which a further one is not urgent, because its turn is that many entries away. */
     private static final int LONG_QUEUE = 8;
 
@@ -37,12 +34,27 @@ public final class LockService {
     private final LockWatch watch;
     private final Admission admission;
     private final InstantSource clock;
+    private final LockRequestLimiter limiter;
+    private final Duration maxTtl;
 
-    public LockService(LogAccess log, LockWatch watch, Admission admission, InstantSource clock) {
+    public LockService(
+            LogAccess log,
+            LockWatch watch,
+            Admission admission,
+            InstantSource clock,
+            LockRequestLimiter limiter,
+            Duration maxTtl) {
         this.log = log;
         this.watch = watch;
         this.admission = admission;
         this.clock = clock;
+        this.limiter = limiter;
+        this.maxTtl = maxTtl;
+    }
+
+    /** Returns the longest ttl that a request may have. */
+    public Duration maxTtl() {
+        return maxTtl;
     }
 
     /**
@@ -52,6 +64,10 @@ public final class LockService {
      * @return any reply but {@link LockResult.Queued}
      */
     public Reply acquire(LockOperation.Acquire acquire, BooleanSupplier isAbandoned) {
+        return limiter.execute(acquire, admitted -> acquireAdmitted(admitted, isAbandoned));
+    }
+
+    private Reply acquireAdmitted(LockOperation.Acquire acquire, BooleanSupplier isAbandoned) {
         long end = System.nanoTime() + acquire.maxWait().toNanos();
         if (acquire.holder() instanceof LockHolder.Transaction holder) {
             admission.admit(holder.id(), log.applied());
@@ -88,7 +104,9 @@ public final class LockService {
     private boolean await(long request, long end, BooleanSupplier isAbandoned) {
         try {
             for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
-                if (watch.await(request, Duration.ofNanos(Math.min(left, CHECK_INTERVAL.toNanos())))) {
+                if (watch.await(
+                        request,
+                        Duration.ofNanos(Math.min(left, watch.checkInterval().toNanos())))) {
                     return true;
                 }
                 if (watch.isStopping() || isAbandoned.getAsBoolean()) {

@@ -13,10 +13,13 @@ import java.util.concurrent.TimeUnit;
 /** Wakes the callers on this node whose lock requests have left the queue. Thread-safe. */
 public final class LockWatch implements AppliedListener {
 
+    private static final long SHORTEST_CHECK_MILLIS = 100;
+    private static final int CHECKS_PER_MILLISECOND = 2;
+
     private final Map<Long, CountDownLatch> watched = new ConcurrentHashMap<>();
     private final StateView states;
     private volatile boolean stopping;
-    private LockTable checked = LockTable.UNUSED;
+    private Object checked = LockTable.UNUSED.waiters();
 
     public LockWatch(StateView states) {
         this.states = states;
@@ -37,6 +40,11 @@ public final class LockWatch implements AppliedListener {
         }
     }
 
+    /** Returns how often a waiting request checks its client. Thousands of waiters check less often, to save CPU time. */
+    Duration checkInterval() {
+        return Duration.ofMillis(Math.max(SHORTEST_CHECK_MILLIS, watched.size() / CHECKS_PER_MILLISECOND));
+    }
+
     /** Makes waiting callers give up, so that they do not delay a graceful shutdown. */
     public void stop() {
         stopping = true;
@@ -50,8 +58,8 @@ public final class LockWatch implements AppliedListener {
     @Override
     @SuppressWarnings("ReferenceEquality")
     public void applied(List<Effect> effects, CoordinatorState after) {
-        if (after.locks() != checked) {
-            checked = after.locks();
+        if (after.locks().waiters() != checked) {
+            checked = after.locks().waiters();
             watched.forEach((request, ended) -> {
                 if (!after.locks().isWaiting(request)) {
                     ended.countDown();

@@ -16,4 +16,7 @@ public interface Polls {
      * @throws OverloadedException if this node has reached its limit of open polls
      */
     PollResponse poll(PollRequest request, BooleanSupplier isClosed);
+
+    /** Returns the number of polls that are open at this node. */
+    int open();
 }

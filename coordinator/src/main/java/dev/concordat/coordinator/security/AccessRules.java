@@ -39,7 +39,12 @@ public final class AccessRules {
 
     /** Whether every caller needs a token or a certificate. */
     public boolean asksWhoItIs() {
-        return token != null || !named.isEmpty() || certificates != null;
+        return token != null || hasPrincipals();
+    }
+
+    /** Whether callers can have names, and so have transactions that other callers must not see or decide. */
+    public boolean hasPrincipals() {
+        return !named.isEmpty() || certificates != null;
     }
 
     /**

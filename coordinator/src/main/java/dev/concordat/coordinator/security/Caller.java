@@ -51,7 +51,7 @@ public record Caller(@Nullable String principal, String name, Set<Role> roles) {
 
     /** Whether the caller may read a transaction of the given owner, which is null for an unowned one. */
     public boolean mayRead(@Nullable String owner) {
-        return owner == null || owner.equals(principal) || roles.contains(Role.VIEWER) || isOperator();
+        return owner == null || owner.equals(principal) || hasAny(Role.VIEWER);
     }
 
     /** Whether the caller has one of the roles or is an operator. */

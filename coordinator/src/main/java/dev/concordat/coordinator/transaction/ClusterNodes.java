@@ -18,6 +18,12 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
     /** The level from which every node can read summaries in a snapshot. */
     static final int SUMMARIES = 3;
 
+    /**
+     * The level from which tokens follow log time, an abort is retained while it holds locks, a holder passes waiters by
+     * {@link LockBlockers} alone, and a transaction without an owner belongs to its decider.
+     */
+    static final int REVISED_LOCKS = 7;
+
     /** Maximum number of nodes, far above the size of a real cluster. */
     static final int MAX_NODES = 256;
 
@@ -40,6 +46,10 @@ public record ClusterNodes(int level, TreePMap<String, ClusterNode> nodes) {
 
     public @Nullable ClusterNode find(String node) {
         return nodes.get(node);
+    }
+
+    boolean hasRevisedLocks() {
+        return level >= REVISED_LOCKS;
     }
 
     boolean hasRoomFor(String node) {

@@ -49,7 +49,7 @@ public record CoordinatorState(
                 LockTable.UNUSED);
     }
 
-    /** Rebuilds the state from the contents of a snapshot, except for its {@linkplain #withLocks locks}. */
+    /** Rebuilds the state from the contents of a snapshot, except for its {@linkplain #withRestoredLocks locks}. */
     public static CoordinatorState restore(
             Policy policy,
             LogTime now,
@@ -82,8 +82,7 @@ public record CoordinatorState(
     public CoordinatorState restoredFromBackup(LogTime lostUntil) {
         LogTime lost = LogTime.max(table.lostUntil(), lostUntil);
         TransactionTable decided = table.decidedOnly(lost);
-        return new CoordinatorState(
-                policy, now, horizon, decided, directory, nodes.withoutAny(), locks.restored(decided));
+        return withTable(decided).withNodes(nodes.withoutAny()).withRestoredLocks(locks.restored(decided));
     }
 
     /** Whether the id counts as forgotten: too old, unknown, and not {@linkplain #isLost lost}. */
@@ -175,6 +174,11 @@ public record CoordinatorState(
 
     CoordinatorState withNodes(ClusterNodes changed) {
         return new CoordinatorState(policy, now, horizon, table, directory, changed, locks);
+    }
+
+    /** Adds the locks of a snapshot or a backup. */
+    public CoordinatorState withRestoredLocks(LockTable restored) {
+        return RetentionRules.keepHolders(withLocks(restored));
     }
 
     public CoordinatorState withLocks(LockTable changed) {

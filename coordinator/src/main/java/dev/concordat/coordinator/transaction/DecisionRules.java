@@ -7,6 +7,7 @@ import dev.concordat.protocol.TransactionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands that decide to commit or abort. The first applied decision wins (R2): a later command returns
@@ -31,12 +32,25 @@ final class DecisionRules {
         }
         return switch (known) {
             case null -> commitUnknown(state, command);
-            case Active active -> commitActive(state, active.decidedIn(command.trace()), command.branches());
+            case Active active ->
+                commitActive(
+                        state, claimed(state, active, command.owner()).decidedIn(command.trace()), command.branches());
             case Committing committing -> commitAgain(state, committing, command.branches());
             case Committed committed -> commitAgain(state, committed, command.branches());
             case Aborting aborting -> state.unchanged(aborting);
             case Aborted aborted -> state.unchanged(aborted);
         };
+    }
+
+    /** A transaction that a called service began has no owner until it is decided (S25). */
+    private static Active claimed(CoordinatorState state, Active active, @Nullable String decider) {
+        Header header = active.header();
+        return header.owner() == null && state.nodes().hasRevisedLocks()
+                ? new Active(
+                        new Header(header.id(), header.name(), header.deadline(), decider),
+                        active.branches(),
+                        active.timeline())
+                : active;
     }
 
     private static Transition commitUnknown(CoordinatorState state, Command.DecideCommit command) {
@@ -121,7 +135,8 @@ final class DecisionRules {
                         command.branches(),
                         merged -> decided(
                                 state,
-                                active.decidedIn(command.trace())
+                                claimed(state, active, command.owner())
+                                        .decidedIn(command.trace())
                                         .abort(command.reason(), command.text(), merged, state.now())));
             case Committing committing -> state.rejected(new Rejection.AlreadyCommitted(committing));
             case Committed committed -> state.rejected(new Rejection.AlreadyCommitted(committed));

@@ -1,13 +1,12 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.LockName;
-import dev.concordat.protocol.TransactionId;
 import org.pcollections.TreePMap;
 
-/** The locks that are held, indexed by transaction and by expiry. */
+/** The locks that are held, indexed by holder and by expiry. */
 record HeldLocks(
         TreePMap<LockName, Lock> byName,
-        SortedIndex<TransactionId, LockName> byTransaction,
+        SortedIndex<LockHolder, LockName> byHolder,
         SortedIndex<LogTime, LockName> byExpiry) {
 
     static final HeldLocks NONE = new HeldLocks(TreePMap.empty(), SortedIndex.empty(), SortedIndex.empty());
@@ -21,9 +20,7 @@ record HeldLocks(
         HeldLocks rest = without(lock.name());
         return new HeldLocks(
                 rest.byName.plus(lock.name(), lock),
-                lock.holder() instanceof LockHolder.Transaction holder
-                        ? rest.byTransaction.plus(holder.id(), lock.name())
-                        : rest.byTransaction,
+                rest.byHolder.plus(lock.holder(), lock.name()),
                 lock.expiresAt() == null ? rest.byExpiry : rest.byExpiry.plus(lock.expiresAt(), lock.name()));
     }
 
@@ -34,9 +31,7 @@ record HeldLocks(
         }
         return new HeldLocks(
                 byName.minus(name),
-                lock.holder() instanceof LockHolder.Transaction holder
-                        ? byTransaction.minus(holder.id(), name)
-                        : byTransaction,
+                byHolder.minus(lock.holder(), name),
                 lock.expiresAt() == null ? byExpiry : byExpiry.minus(lock.expiresAt(), name));
     }
 }

@@ -51,11 +51,4 @@ public record Instance(
     public boolean uses(String database) {
         return databases.stream().anyMatch(own -> own.id().equals(database));
     }
-
-    /** Whether both instances reported their databases and share none, so neither could finish the other's branches. */
-    boolean conflictsWith(Instance other) {
-        return !databases.isEmpty()
-                && !other.databases.isEmpty()
-                && databases.stream().noneMatch(own -> other.uses(own.id()));
-    }
 }

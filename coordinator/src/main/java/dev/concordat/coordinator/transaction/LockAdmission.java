@@ -2,8 +2,8 @@ package dev.concordat.coordinator.transaction;
 
 import dev.concordat.coordinator.transaction.LockResult.Limit;
 import dev.concordat.protocol.LockName;
+import java.util.LinkedHashSet;
 import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Checks a request for locks against the limits of the table and the closed period after a restore. */
@@ -16,9 +16,9 @@ final class LockAdmission {
         LockTable locks = state.locks();
         LogTime closedUntil = state.table().lostUntil();
         if (acquire.holder() instanceof LockHolder.Transaction holder) {
-            Set<LockName> all = new TreeSet<>(acquire.names());
-            all.addAll(locks.held().byTransaction().get(holder.id()));
-            locks.queue().byTransaction().get(holder.id()).forEach(waiter -> all.addAll(waiter.names()));
+            Set<LockName> all = new LinkedHashSet<>(acquire.names());
+            all.addAll(locks.held().byHolder().get(holder));
+            locks.queue().byHolder().get(holder).forEach(waiter -> all.addAll(waiter.names()));
             if (all.size() > Limit.LOCKS_OF_TRANSACTION.maximum()) {
                 return new LockResult.LimitReached(Limit.LOCKS_OF_TRANSACTION);
             }

@@ -1,55 +1,66 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.LockName;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
-import java.util.List;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.Objects;
 
 /**
- * Computes which held locks keep each waiter from its grant. Call {@link #of} for the waiters in order of arrival.
+ * Determines whether a holder blocks a waiter: it has one of the waiter's locks, or blocks an earlier waiter for one of
+ * its free locks (R13).
  *
- * <p>A free lock is reserved for its earlier waiters, so a later one inherits their blockers (R13). The exception is
- * an earlier waiter that is blocked by the later one's own lock: queueing behind it would be a deadlock.
+ * <p>All queries of one instance share a single pass over the queue, which goes only as far as they need. A set of
+ * blockers has a bit for each holder that waits itself, and so is at most 65 words long.
  */
 final class LockBlockers {
 
-    private final LockTable table;
+    private final Iterator<LockWaiter> unvisited;
+    private final Map<LockHolder, Integer> bits = new LinkedHashMap<>();
+    private final Map<Long, BitSet> byArrival = new LinkedHashMap<>();
 
-    /** For each free lock, the distinct blockers of its waiters so far. */
-    private final Map<LockName, Set<Set<LockName>>> reservations = new TreeMap<>();
+    /** For each free lock, the blockers of its latest visited waiter, which include those of all earlier ones. */
+    private final Map<LockName, BitSet> byFreeLock = new LinkedHashMap<>();
 
     LockBlockers(LockTable table) {
-        this.table = table;
+        this.unvisited = table.waiters().iterator();
     }
 
-    /** Returns the locks of other holders that the waiter waits for; none if it can be granted. */
-    Set<LockName> of(LockWaiter waiter) {
-        Set<LockName> blockers = new TreeSet<>();
-        List<Set<Set<LockName>>> free = new ArrayList<>();
+    /**
+     * Whether the holder blocks the waiter.
+     *
+     * @param table the initial table, or what grants in order of arrival have made of it
+     * @param holder has a request in the queue, unless all queries are for this holder
+     */
+    boolean blocks(LockTable table, LockHolder holder, LockWaiter waiter) {
+        int bit = bitOf(holder);
+        while (!byArrival.containsKey(waiter.arrival())) {
+            LockWaiter next = unvisited.next();
+            byArrival.put(next.arrival(), blockersOf(table, next));
+        }
+        return Objects.requireNonNull(byArrival.get(waiter.arrival())).get(bit);
+    }
+
+    private BitSet blockersOf(LockTable table, LockWaiter waiter) {
+        BitSet blockers = new BitSet();
         for (LockName name : waiter.names()) {
-            if (table.find(name) == null) {
-                free.add(reservations.computeIfAbsent(name, first -> new LinkedHashSet<>()));
-            } else if (!holds(waiter, name)) {
-                blockers.add(name);
+            Lock lock = table.find(name);
+            if (lock == null) {
+                BitSet inherited = byFreeLock.put(name, blockers);
+                if (inherited != null) {
+                    blockers.or(inherited);
+                }
+            } else if (!lock.holder().equals(waiter.holder())
+                    && (bits.containsKey(lock.holder())
+                            || table.waitingHolders().contains(lock.holder()))) {
+                blockers.set(bitOf(lock.holder()));
             }
         }
-        Set<Set<LockName>> earlier = new LinkedHashSet<>();
-        free.forEach(earlier::addAll);
-        for (Set<LockName> inherited : earlier) {
-            if (inherited.stream().noneMatch(name -> holds(waiter, name))) {
-                blockers.addAll(inherited);
-            }
-        }
-        free.forEach(reservation -> reservation.add(blockers));
         return blockers;
     }
 
-    private boolean holds(LockWaiter waiter, LockName name) {
-        Lock lock = table.find(name);
-        return lock != null && lock.holder().equals(waiter.holder());
+    private int bitOf(LockHolder holder) {
+        return bits.computeIfAbsent(holder, first -> bits.size());
     }
 }

@@ -13,18 +13,18 @@ public record LockCounters(long lastToken, Duration longestTtl, LogTime closedUn
 
     static final LockCounters INITIAL = new LockCounters(0, Duration.ZERO, LogTime.ZERO);
 
-    /** Leaves room for 2,048 grants per millisecond between two restores. */
+    /** Leaves room for 2,048 grants per millisecond. */
     private static final int SEQUENCE_BITS = 11;
 
     /** A time in the year 2108. Its tokens are still below 2^53, which any JSON parser reads exactly. */
     private static final long LATEST_MILLIS = (1L << 42) - (1L << 35);
 
     /**
-     * Advances to the next token. After a restore the tokens continue from the end of the lost period, shifted into
-     * the high bits, which is beyond any token that the lost cluster can have reached (R12).
+     * Advances to the next token, which is at least the given time shifted into the high bits. That is beyond any token
+     * that another cluster, or this one before a restore, had reached by that time (R12).
      */
-    LockCounters next(LogTime lostUntil) {
-        long floor = Math.min(lostUntil.millis(), LATEST_MILLIS) << SEQUENCE_BITS;
+    LockCounters next(LogTime time) {
+        long floor = Math.min(time.millis(), LATEST_MILLIS) << SEQUENCE_BITS;
         return new LockCounters(Math.max(lastToken, floor) + 1, longestTtl, closedUntil);
     }
 

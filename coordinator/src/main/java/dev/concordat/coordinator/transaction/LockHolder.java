@@ -1,11 +1,20 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.TransactionId;
+import java.util.Comparator;
 
 /** The party that holds or requests a lock. Requests of equal holders are re-entrant. */
-public sealed interface LockHolder {
+public sealed interface LockHolder extends Comparable<LockHolder> {
 
-    /** A transaction, which keeps its locks until it is finished or forgotten (R11). */
+    @Override
+    default int compareTo(LockHolder other) {
+        return switch (this) {
+            case Transaction own -> other instanceof Transaction that ? own.id().compareTo(that.id()) : -1;
+            case Timed own -> other instanceof Timed that ? Timed.ORDER.compare(own, that) : 1;
+        };
+    }
+
+    /** A transaction, which keeps its locks until it is finished (R11). */
     record Transaction(TransactionId id) implements LockHolder {}
 
     /**
@@ -14,6 +23,9 @@ public sealed interface LockHolder {
      * @param owner the calling principal, or {@link Header#NO_NAME}
      */
     record Timed(String name, String owner) implements LockHolder {
+
+        private static final Comparator<Timed> ORDER =
+                Comparator.comparing(Timed::name).thenComparing(Timed::owner);
 
         boolean isOpenTo(String principal) {
             return owner.equals(Header.NO_NAME) || owner.equals(principal);

@@ -18,6 +18,14 @@ public sealed interface LockOperation {
 
         /** Returns how long the request stays in the queue; zero if it does not queue. */
         Duration maxWait();
+
+        default Acquire withoutWait() {
+            return switch (this) {
+                case AcquireForTransaction locking ->
+                    new AcquireForTransaction(locking.begin(), names(), Duration.ZERO);
+                case AcquireTimed timed -> new AcquireTimed(timed.name(), timed.holder(), timed.ttl(), Duration.ZERO);
+            };
+        }
     }
 
     /**

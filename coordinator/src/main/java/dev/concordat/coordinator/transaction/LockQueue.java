@@ -1,13 +1,7 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.LockName;
-import dev.concordat.protocol.TransactionId;
-import java.util.ArrayDeque;
-import java.util.Collection;
-import java.util.Deque;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
@@ -16,7 +10,7 @@ record LockQueue(
         TreePMap<Long, LockWaiter> byRequest,
         TreePSet<LockWaiter> byArrival,
         SortedIndex<LockName, LockWaiter> byName,
-        SortedIndex<TransactionId, LockWaiter> byTransaction,
+        SortedIndex<LockHolder, LockWaiter> byHolder,
         SortedIndex<LogTime, LockWaiter> byEnd) {
 
     static final LockQueue EMPTY = new LockQueue(
@@ -39,9 +33,7 @@ record LockQueue(
                 byRequest.plus(waiter.request(), waiter),
                 byArrival.plus(waiter),
                 names,
-                waiter.holder() instanceof LockHolder.Transaction holder
-                        ? byTransaction.plus(holder.id(), waiter)
-                        : byTransaction,
+                byHolder.plus(waiter.holder(), waiter),
                 byEnd.plus(waiter.until(), waiter));
     }
 
@@ -57,24 +49,14 @@ record LockQueue(
                 byRequest.minus(waiter.request()),
                 byArrival.minus(waiter),
                 names,
-                waiter.holder() instanceof LockHolder.Transaction holder
-                        ? byTransaction.minus(holder.id(), waiter)
-                        : byTransaction,
+                byHolder.minus(waiter.holder(), waiter),
                 byEnd.minus(waiter.until(), waiter));
     }
 
-    /** Returns the waiters that these names can affect: their own, and those linked to them by a shared name. */
-    SortedSet<LockWaiter> around(Collection<LockName> names) {
-        SortedSet<LockWaiter> found = new TreeSet<>();
-        Set<LockName> visited = new TreeSet<>(names);
-        Deque<LockName> open = new ArrayDeque<>(visited);
-        while (!open.isEmpty()) {
-            for (LockWaiter waiter : byName.get(open.remove())) {
-                if (found.add(waiter) && waiter.names().size() > 1) {
-                    waiter.names().stream().filter(visited::add).forEach(open::add);
-                }
-            }
-        }
-        return found;
+    /** Returns the earliest waiter for a lock, or null if it has none. */
+    @Nullable
+    LockWaiter first(LockName name) {
+        TreePSet<LockWaiter> waiters = byName.get(name);
+        return waiters.isEmpty() ? null : waiters.first();
     }
 }

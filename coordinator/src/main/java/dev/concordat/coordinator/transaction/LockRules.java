@@ -103,7 +103,7 @@ public final class LockRules {
         if (after == null && state.now().isBefore(until)) {
             LockResult full = LockAdmission.refusalToQueue(queue, waiter);
             return full == null
-                    ? result(state.withLocks(state.locks().with(queue.with(waiter))), new LockResult.Queued())
+                    ? result(state.withLocks(state.locks().with(waiter)), new LockResult.Queued())
                     : result(state, full);
         }
         after = after == null ? state : after;
@@ -125,8 +125,7 @@ public final class LockRules {
             return result(state, new LockResult.NotOwner(renew.name()));
         }
         Lock renewed = repeated ? lock : lock.renewedUntil(state.now().plus(renew.ttl()));
-        LockTable changed =
-                locks.with(locks.held().with(renewed)).with(locks.counters().withTtl(renew.ttl()));
+        LockTable changed = locks.with(renewed).with(locks.counters().withTtl(renew.ttl()));
         return result(state.withLocks(changed), new LockResult.Granted(List.of(renewed)));
     }
 

@@ -1,33 +1,42 @@
 package dev.concordat.coordinator.transaction;
 
+import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.TreePSet;
 
-/** The locks, their waiters and the token counter. A persistent data structure, like the rest of the state. */
-public record LockTable(HeldLocks held, LockQueue queue, LockCounters counters, RecentRequests recent) {
+/**
+ * The locks, their waiters and the token counter. A persistent data structure, like the rest of the state.
+ *
+ * @param waitingHolders the holders that also wait. Only they can pass an earlier waiter or form a cycle of locks
+ */
+public record LockTable(
+        HeldLocks held,
+        LockQueue queue,
+        TreePSet<LockHolder> waitingHolders,
+        LockCounters counters,
+        RecentRequests recent) {
 
     /** The table of a cluster in which no lock was ever requested. */
     public static final LockTable UNUSED =
-            new LockTable(HeldLocks.NONE, LockQueue.EMPTY, LockCounters.INITIAL, RecentRequests.NONE);
+            new LockTable(HeldLocks.NONE, LockQueue.EMPTY, TreePSet.empty(), LockCounters.INITIAL, RecentRequests.NONE);
 
     /** Rebuilds the table from the contents of a snapshot. */
     public static LockTable of(
             Collection<Lock> locks, Collection<LockWaiter> waiters, LockCounters counters, RecentRequests recent) {
-        HeldLocks held = HeldLocks.NONE;
+        LockTable table = UNUSED.with(counters).with(recent);
         for (Lock lock : locks) {
-            held = held.with(lock);
+            table = table.with(lock);
         }
-        LockQueue queue = LockQueue.EMPTY;
         for (LockWaiter waiter : waiters) {
-            queue = queue.with(waiter);
+            table = table.with(waiter);
         }
-        return new LockTable(held, queue, counters, recent);
+        return table;
     }
 
     /** Whether no lock is held. No request waits then either. */
@@ -58,8 +67,12 @@ public record LockTable(HeldLocks held, LockQueue queue, LockCounters counters, 
         return queue.byRequest().containsKey(request);
     }
 
+    public boolean isWaiting(TransactionId transaction) {
+        return queue.byHolder().contains(new LockHolder.Transaction(transaction));
+    }
+
     public boolean isHolder(TransactionId transaction) {
-        return held.byTransaction().contains(transaction);
+        return held.byHolder().contains(new LockHolder.Transaction(transaction));
     }
 
     /** Returns the first names after {@code after} that are held or waited for, sorted. */
@@ -85,19 +98,17 @@ public record LockTable(HeldLocks held, LockQueue queue, LockCounters counters, 
         return due != null && !time.isBefore(due);
     }
 
-    /** Returns the waits among transactions. An edge leads to a holder, never to another waiter. */
-    public List<LockWait> waits() {
-        List<LockWait> waits = new ArrayList<>();
-        LockBlockers blockers = new LockBlockers(this);
-        for (LockWaiter waiter : waiters()) {
-            for (LockName name : blockers.of(waiter)) {
-                if (waiter.holder() instanceof LockHolder.Transaction from
-                        && Objects.requireNonNull(find(name)).holder() instanceof LockHolder.Transaction to) {
-                    waits.add(new LockWait(waiter.request(), from.id(), name, to.id(), waiter.since()));
-                }
-            }
-        }
-        return waits;
+    /** Returns the first waiter for a free lock if it arrived before the request, and otherwise null. */
+    @Nullable
+    LockWaiter reservedFor(LockName free, LockWaiter request) {
+        LockWaiter first = queue.first(free);
+        return first != null && first.arrival() < request.arrival() ? first : null;
+    }
+
+    /** Whether a request may be waiting for this holder. The locks of a timed holder can be too many to check. */
+    boolean mayBlockWaiters(LockHolder holder) {
+        Set<LockName> names = held.byHolder().get(holder);
+        return names.size() > Limits.MAX_LOCKS || names.stream().anyMatch(queue.byName()::contains);
     }
 
     /** Returns the table for a restored cluster, in which only decided transactions keep their locks. */
@@ -109,19 +120,38 @@ public record LockTable(HeldLocks held, LockQueue queue, LockCounters counters, 
         return of(kept, List.of(), counters.restored(decided.lostUntil()), RecentRequests.NONE);
     }
 
-    LockTable with(HeldLocks changed) {
-        return new LockTable(changed, queue, counters, recent);
+    LockTable with(Lock lock) {
+        return changed(held.with(lock), queue, lock.holder());
     }
 
-    LockTable with(LockQueue changed) {
-        return new LockTable(held, changed, counters, recent);
+    LockTable without(LockName name) {
+        Lock lock = find(name);
+        return lock == null ? this : changed(held.without(name), queue, lock.holder());
+    }
+
+    LockTable with(LockWaiter waiter) {
+        return changed(held, queue.with(waiter), waiter.holder());
+    }
+
+    LockTable without(LockWaiter waiter) {
+        return changed(held, queue.without(waiter), waiter.holder());
+    }
+
+    private LockTable changed(HeldLocks locks, LockQueue waiters, LockHolder affected) {
+        boolean both = waiters.byHolder().contains(affected) && locks.byHolder().contains(affected);
+        return new LockTable(
+                locks,
+                waiters,
+                both ? waitingHolders.plus(affected) : waitingHolders.minus(affected),
+                counters,
+                recent);
     }
 
     LockTable with(LockCounters changed) {
-        return new LockTable(held, queue, changed, recent);
+        return new LockTable(held, queue, waitingHolders, changed, recent);
     }
 
     LockTable with(RecentRequests changed) {
-        return new LockTable(held, queue, counters, changed);
+        return new LockTable(held, queue, waitingHolders, counters, changed);
     }
 }

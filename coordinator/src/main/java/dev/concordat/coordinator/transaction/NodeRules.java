@@ -20,7 +20,8 @@ final class NodeRules {
     static Transition raise(CoordinatorState state, Command.RaiseLevel command) {
         boolean all = state.nodes().levelOfAll(command.members()) >= command.level();
         return all && command.level() > state.nodes().level()
-                ? state.withNodes(state.nodes().raisedTo(command.level())).noted()
+                ? RetentionRules.keepHolders(state.withNodes(state.nodes().raisedTo(command.level())))
+                        .noted()
                 : state.noted();
     }
 }

@@ -1,7 +1,9 @@
 package dev.concordat.coordinator.transaction;
 
 import dev.concordat.protocol.ParticipantName;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Maintains the leases of participant instances. */
@@ -11,7 +13,8 @@ final class RegistrationRules {
 
     static Transition register(CoordinatorState state, Command.Register command) {
         InstanceDirectory directory = state.directory().withoutDeadSince(command.participant(), state.horizon());
-        if (!directory.hasRoomFor(command.participant(), command.instance())) {
+        if (!directory.hasRoomFor(command.participant(), command.instance())
+                && !directory.instances().containsKey(command.participant())) {
             directory = directory.withoutDeadSince(state.horizon());
         }
         if (!directory.hasRoomFor(command.participant(), command.instance())) {
@@ -25,16 +28,14 @@ final class RegistrationRules {
                 state.now().plus(command.ttl()),
                 command.channel(),
                 command.databases());
-        for (Instance other : directory.of(command.participant())) {
-            // One process can register under two names.
-            boolean same = other.instance().equals(command.instance())
-                    || other.address().equals(renewed.address());
-            if (!same && other.isUp(state.now()) && renewed.conflictsWith(other)) {
-                return state.rejected(new Rejection.DatabaseConflict(renewed, other));
-            }
-        }
         boolean wasUp =
                 before != null && before.isUp(state.now()) && before.address().equals(renewed.address());
+        // Every running instance was checked against the others, so an unchanged renewal has no conflict.
+        boolean unchanged = before != null && wasUp && before.databases().equals(renewed.databases());
+        Instance conflict = unchanged ? null : conflictOf(renewed, directory, state.now());
+        if (conflict != null) {
+            return state.rejected(new Rejection.DatabaseConflict(renewed, conflict));
+        }
         InstanceDirectory entered = directory.with(renewed);
         if (wasUp || !renewed.isUp(state.now())) {
             return new Transition(state.withDirectory(entered), new Reply.Leased(renewed), List.of());
@@ -43,6 +44,21 @@ final class RegistrationRules {
                 state.withDirectory(entered.withoutOutage(command.participant())),
                 new Reply.Leased(renewed),
                 cameUp(command.participant(), directory.outageOf(command.participant())));
+    }
+
+    /** Returns a running instance that shares no database with this one, so neither could finish the other's branches. */
+    private static @Nullable Instance conflictOf(Instance renewed, InstanceDirectory directory, LogTime now) {
+        Set<String> own = new LinkedHashSet<>();
+        renewed.databases().forEach(database -> own.add(database.id()));
+        return directory.of(renewed.participant()).stream()
+                .filter(other ->
+                        other.isUp(now) && !own.isEmpty() && !other.databases().isEmpty())
+                .filter(other -> other.databases().stream().noneMatch(database -> own.contains(database.id())))
+                // One process can register under two names.
+                .filter(other -> !other.instance().equals(renewed.instance())
+                        && !other.address().equals(renewed.address()))
+                .findFirst()
+                .orElse(null);
     }
 
     /** A new registration ends the participant's outage, until a call to it fails again. */

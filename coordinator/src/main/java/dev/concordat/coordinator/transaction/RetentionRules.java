@@ -34,6 +34,24 @@ final class RetentionRules {
         return summarizeDue(forgetDue(applied));
     }
 
+    /** Exempts an abort that holds locks from being forgotten, because they guard work that is not undone yet (R11). */
+    static CoordinatorState keepIfHolder(CoordinatorState state, TransactionId id) {
+        return state.nodes().hasRevisedLocks() && state.locks().isHolder(id)
+                ? state.withTable(state.table().keptUntilFinished(id))
+                : state;
+    }
+
+    /** Applies {@link #keepIfHolder} to every holder. */
+    static CoordinatorState keepHolders(CoordinatorState before) {
+        CoordinatorState state = before;
+        for (LockHolder holder : state.locks().held().byHolder().entries().keySet()) {
+            if (holder instanceof LockHolder.Transaction transaction) {
+                state = keepIfHolder(state, transaction.id());
+            }
+        }
+        return state;
+    }
+
     private static Transition forgetDue(Transition applied) {
         CoordinatorState state = applied.state();
         List<TransactionId> due = new ArrayList<>();

@@ -157,6 +157,11 @@ public record TransactionTable(
         return known == null ? this : moved(byId.minus(id), placesOf(known), Places.NONE);
     }
 
+    /** Removes an unacknowledged abort from those that may be forgotten. Its retention starts when it has finished. */
+    TransactionTable keptUntilFinished(TransactionId id) {
+        return moved(byId, new Places(null, null, null, placesOf(byId.get(id)).presumed()), Places.NONE);
+    }
+
     private TransactionTable moved(TreePMap<TransactionId, GlobalTransaction> changed, Places from, Places to) {
         return new TransactionTable(
                 changed,

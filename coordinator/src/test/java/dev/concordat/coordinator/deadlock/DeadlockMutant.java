@@ -3,7 +3,7 @@ package dev.concordat.coordinator.deadlock;
 /** A rule of deadlock detection that a {@link DeadlockRun} breaks around the production detector. */
 enum DeadlockMutant {
     /** Reports carry no receipt, so a duplicate confirms its original. */
-    TRUSTS_THE_ORDER_OF_ARRIVAL("S27", 2130),
+    TRUSTS_THE_ORDER_OF_ARRIVAL("S27", 7914),
     /** Each report is taken as observed at its arrival. */
     CONFIRMS_AT_FIRST_SIGHT("S27", 872),
     /** An edge leads to the previous waiter instead of the holder. */

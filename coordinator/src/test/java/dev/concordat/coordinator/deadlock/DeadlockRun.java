@@ -4,7 +4,11 @@ import dev.concordat.coordinator.deadlock.Contender.Claim;
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.Decided;
+import dev.concordat.coordinator.transaction.Lock;
+import dev.concordat.coordinator.transaction.LockHolder;
 import dev.concordat.coordinator.transaction.LockOperation;
+import dev.concordat.coordinator.transaction.LockTable;
+import dev.concordat.coordinator.transaction.LockWaiter;
 import dev.concordat.coordinator.transaction.Oracle;
 import dev.concordat.coordinator.transaction.Violated;
 import dev.concordat.protocol.AbortReason;
@@ -222,7 +226,13 @@ final class DeadlockRun {
                 waits.put(contender.id, Set.of(database(blocked).holder(blocked).owner.id));
             }
         }
-        leader.state(false).locks().waits().forEach(wait -> waits.put(wait.waiter(), Set.of(wait.holder())));
+        LockTable locks = leader.state(false).locks();
+        for (LockWaiter waiter : locks.waiters()) {
+            Lock lock = Objects.requireNonNull(locks.find(waiter.names().getFirst()));
+            waits.put(
+                    ((LockHolder.Transaction) waiter.holder()).id(),
+                    Set.of(((LockHolder.Transaction) lock.holder()).id()));
+        }
         return waits;
     }
 

@@ -65,7 +65,8 @@ final class SimulatedLeader {
                 this::write,
                 () -> Instant.ofEpochMilli(START + now.getAsLong()),
                 () -> TimeUnit.MILLISECONDS.toNanos(now.getAsLong()),
-                "term" + ++term);
+                "term" + ++term,
+                false);
         next.leading(home);
         return next;
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.LockWait;
-import dev.concordat.coordinator.transaction.LogTime;
+import dev.concordat.coordinator.transaction.LockWait.Vertex;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.ParticipantName;
@@ -16,6 +16,7 @@ import dev.concordat.protocol.WaitsRequest.Wait;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -51,10 +52,16 @@ class WaitGraphTest {
         graph.add(new WaitsRequest(participant, "source", List.of(waits), List.of(), null), now);
     }
 
+    private List<Cycle> cycles() {
+        return graph.deadlocks(reported -> locks, edge -> ending.contains(edge.waiter()), now);
+    }
+
+    private static WaitEdge edge(long waiter, long holder) {
+        return new WaitEdge(Vertex.of(id(waiter)), Vertex.of(id(holder)), () -> "t", null, false, new Sighting(0, 0));
+    }
+
     private List<TransactionId> victims() {
-        return graph.deadlocks(locks, ending::contains, now).stream()
-                .map(cycle -> cycle.victim().waiter())
-                .toList();
+        return cycles().stream().map(cycle -> cycle.victim().waiter()).toList();
     }
 
     private List<TransactionId> victimsOnceConfirmed(Runnable reports) {
@@ -113,11 +120,11 @@ class WaitGraphTest {
                     report("bank-c", waits(C, A));
                 }))
                 .containsExactly(C);
-        assertThat(graph.deadlocks(locks, ending::contains, now).getFirst().describe())
+        assertThat(Victim.youngest(cycles().getFirst()).describe())
                 .isEqualTo(
                         "%s waits for %s on account in bank-c; %s waits for %s on account in bank-a; %s waits for %s on account in bank-b",
                         C, A, A, B, B, C);
-        assertThat(graph.blockingBranches(C))
+        assertThat(graph.blockingBranches().getOrDefault(C.value(), Map.of()).values())
                 .containsExactly(new BranchSpec(new BranchId("1"), new ParticipantName("bank"), null, Vote.PREPARED));
 
         ending.add(C);
@@ -144,7 +151,7 @@ class WaitGraphTest {
 
     @Test
     void cycleMayPassThroughATransactionLockAndAnUnpreparedSession() {
-        locks = List.of(new LockWait(7, A, new LockName("limit"), B, new LogTime(0)));
+        locks = List.of(new LockWait(7, Vertex.of(A), new LockName("limit"), Vertex.of(B)));
         Wait forSession =
                 new Wait(B.value(), "2", "w", new WaitsRequest.Holder(null, null, null, "db", 42), null, null);
 
@@ -166,15 +173,43 @@ class WaitGraphTest {
             Random random = new Random(seed);
             List<WaitEdge> edges = new ArrayList<>();
             for (int i = random.nextInt(14); i > 0; i--) {
-                edges.add(new WaitEdge(id(random.nextInt(8)), id(random.nextInt(8)), "t", false, new Sighting(0, 0)));
+                edges.add(edge(random.nextInt(8), random.nextInt(8)));
             }
-            for (Cycle cycle : Cycle.among(edges)) {
+            for (Cycle cycle : new CycleSearch(edges).cycles()) {
                 TransactionId victim = cycle.victim().waiter();
                 assertThat(reachesItself(victim, edges)).as("seed %d", seed).isTrue();
                 edges.removeIf(edge -> edge.waiter().equals(victim));
             }
             assertThat(edges).as("seed %d", seed).noneMatch(edge -> reachesItself(edge.waiter(), edges));
         }
+    }
+
+    @Test
+    void searchOfManyCyclesBehindALongChainTakesLinearSteps() {
+        int n = 2_000;
+        List<WaitEdge> edges = new ArrayList<>();
+        for (long i = 0; i < n; i++) {
+            edges.addAll(List.of(edge(i, i + 1), edge(n, n + 1 + i), edge(n + 1 + i, n)));
+        }
+
+        CycleSearch search = new CycleSearch(edges);
+
+        assertThat(search.cycles()).hasSize(n);
+        assertThat(search.steps()).isLessThan(4L * edges.size());
+    }
+
+    @Test
+    void searchOfLongOverlappingCyclesStopsEarlyWithSomeOfThem() {
+        int n = 2_000;
+        List<WaitEdge> edges = new ArrayList<>();
+        for (long i = 0; i < n; i++) {
+            edges.addAll(List.of(edge(i, i + 1), edge(n, n + 1 + i), edge(n + 1 + i, 0)));
+        }
+
+        CycleSearch search = new CycleSearch(edges);
+
+        assertThat(search.cycles()).isNotEmpty();
+        assertThat(search.steps()).isLessThan(20L * edges.size());
     }
 
     private static boolean reachesItself(TransactionId start, List<WaitEdge> edges) {

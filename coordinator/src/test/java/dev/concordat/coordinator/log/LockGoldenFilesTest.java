@@ -3,6 +3,7 @@ package dev.concordat.coordinator.log;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.transaction.BranchSpec;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.Command;
 import dev.concordat.coordinator.transaction.CoordinatorState;
@@ -11,7 +12,10 @@ import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LogTime;
 import dev.concordat.coordinator.transaction.Protocol;
 import dev.concordat.protocol.AbortReason;
+import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.Vote;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -20,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The formats of feature level 6. Like all golden files, these are never edited. */
+/** The formats of feature levels 6 and 7. Like all golden files, these are never edited. */
 class LockGoldenFilesTest {
 
     private static final long MILLIS = 1_790_000_000_000L;
@@ -73,6 +77,31 @@ class LockGoldenFilesTest {
 
         assertThat(state.locks().locks()).hasSize(2);
         assertThat(state.locks().waiters()).hasSize(2);
+        assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(state);
+        assertThat(written.toByteArray()).isEqualTo(golden);
+    }
+
+    @Test
+    void readsAndWritesALevelSevenSnapshotWithAnAbortThatHoldsALock() throws IOException {
+        CoordinatorState state = CoordinatorState.empty();
+        for (Command command : List.of(
+                new Command.AnnounceNode(new ClusterNode("n1", "http://n1", 7, "1")),
+                new Command.RaiseLevel(7, List.of("n1")),
+                new Command.Locking(1, forTransaction(1, List.of(ACCOUNT))),
+                new Command.DecideAbort(
+                        Samples.id(MILLIS, 1),
+                        AbortReason.REQUESTED,
+                        null,
+                        List.of(new BranchSpec(
+                                new BranchId("1"), new ParticipantName("bank"), null, Vote.PREPARED))))) {
+            state = Protocol.apply(state, command, ENTRY.leaderTime()).state();
+        }
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        SnapshotCodec.write(state, written);
+
+        byte[] golden = GoldenFilesTest.golden("snapshot-level7-locks.hex");
+
+        assertThat(state.table().presumed()).isEmpty();
         assertThat(SnapshotCodec.read(new ByteArrayInputStream(golden))).isEqualTo(state);
         assertThat(written.toByteArray()).isEqualTo(golden);
     }

@@ -154,6 +154,10 @@ final class NodeProcess implements AutoCloseable {
         }
     }
 
+    int port() {
+        return port;
+    }
+
     Process process() {
         return process;
     }

@@ -234,9 +234,6 @@ class LockApiTest {
         lock("shop", holder, "\"names\":[\"cycle\"]");
         Future<Answer> waiter = callers.submit(() -> lock("shop", victim, "\"names\":[\"cycle\"],\"wait\":\"30s\""));
         awaitWaiters("cycle", 1);
-        assertThat(node.log().applied().locks().waits()).singleElement().satisfies(wait -> assertThat(
-                        List.of(wait.waiter(), wait.holder()))
-                .containsExactly(victim, holder));
 
         node.log()
                 .append(List.of(new Command.DecideAbort(victim, AbortReason.DEADLOCK, "x waits for y", List.of())))
@@ -319,7 +316,7 @@ class LockApiTest {
         assertThat(take("x".repeat(201), "h", "1m", "0s").text("detail")).contains("1 to 200 characters");
         assertThat(take("x", " ", "1m", "0s").text("detail")).contains("holder is blank");
         assertThat(take("x", "h", "0s", "0s").text("detail")).contains("ttl");
-        assertThat(take("x", "h", "2h", "0s").text("detail")).contains("ttl", "at most PT1H");
+        assertThat(take("x", "h", "8d", "0s").text("detail")).contains("ttl", "at most PT168H", "max-lock-ttl");
         assertThat(take("x", "h", "1m", "-1s").text("detail")).contains("wait");
         assertThat(as("shop", "DELETE", "/v1/locks/x", null).text("detail")).contains("token");
         assertThat(lock("shop", node.newId(), "\"names\":[]").text("detail")).contains("names is empty");

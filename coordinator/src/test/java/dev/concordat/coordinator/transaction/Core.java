@@ -24,7 +24,7 @@ public interface Core {
                                 .flatMap(known -> known.values().stream())
                                 .toList(),
                         state.directory().outages())
-                .withLocks(LockTable.of(
+                .withRestoredLocks(LockTable.of(
                         state.locks().locks(),
                         state.locks().waiters(),
                         state.locks().counters(),

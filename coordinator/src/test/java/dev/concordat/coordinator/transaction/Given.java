@@ -102,6 +102,13 @@ final class Given {
         return new Command.AbortIfExpired(ID);
     }
 
+    /** Returns the commands that raise the feature level to that of the current rules for locks. */
+    static List<Command> upgrade() {
+        return List.of(
+                new Command.AnnounceNode(new ClusterNode("n1", "http://n1", ClusterNodes.REVISED_LOCKS, "test")),
+                new Command.RaiseLevel(ClusterNodes.REVISED_LOCKS, List.of("n1")));
+    }
+
     static Command retry() {
         return new Command.Retry(ID);
     }

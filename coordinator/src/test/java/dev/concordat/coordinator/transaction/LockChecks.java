@@ -58,6 +58,9 @@ public final class LockChecks {
             require(
                     !after.table().unfinished().contains(holder.id()),
                     () -> "R11: released before its transaction has finished: " + lock);
+            require(
+                    !after.nodes().hasRevisedLocks() || after.find(holder.id()) != null,
+                    () -> "R11: released because its transaction was forgotten: " + lock);
         } else {
             boolean released = operation instanceof LockOperation.Release release && release.token() == lock.token();
             require(released || lock.isExpired(after.now()), () -> "S26: taken from its holder: " + lock);
@@ -111,7 +114,7 @@ public final class LockChecks {
 
     /** Every wait leads to another holder, so the queue alone never causes a deadlock. */
     private static void waitersAreBlocked(CoordinatorState state) {
-        LockBlockers blockers = new LockBlockers(state.locks());
+        ReferenceBlockers blockers = new ReferenceBlockers(state.locks());
         for (LockWaiter waiter : state.locks().waiters()) {
             Set<LockName> names = blockers.of(waiter);
             require(!names.isEmpty(), () -> "R13: waits for free locks: " + waiter);

@@ -74,11 +74,17 @@ public enum LockMutant implements Core {
             }
             LockTable locks = step.state().locks();
             LockWaiter waiter = Objects.requireNonNull(locks.queue().byRequest().get(locking.request()));
-            CoordinatorState granted = LockGrants.tryGrant(step.state().withLocks(locks.with(LockQueue.EMPTY)), waiter);
+            CoordinatorState granted = LockGrants.tryGrant(
+                    step.state().withLocks(LockTable.of(locks.locks(), List.of(), locks.counters(), locks.recent())),
+                    waiter);
             return granted == null
                     ? step
                     : new Transition(
-                            granted.withLocks(granted.locks().with(locks.queue().without(waiter))),
+                            granted.withLocks(LockTable.of(
+                                    granted.locks().locks(),
+                                    locks.without(waiter).waiters(),
+                                    granted.locks().counters(),
+                                    locks.recent())),
                             step.reply(),
                             step.effects());
         }

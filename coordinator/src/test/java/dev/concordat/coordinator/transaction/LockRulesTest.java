@@ -1,15 +1,18 @@
 package dev.concordat.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.tuple;
 
 import dev.concordat.coordinator.transaction.LockResult.Limit;
 import dev.concordat.protocol.LockName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cases of locks that need an exact order of commands, or an exact time. */
 class LockRulesTest {
@@ -28,9 +31,10 @@ class LockRulesTest {
         assertThat(lock(2, A, B)).isInstanceOf(LockResult.Queued.class);
         assertThat(lock(3, B)).isInstanceOf(LockResult.Queued.class);
 
-        assertThat(machine.state().locks().waits())
-                .extracting(LockWait::waiter, LockWait::lock, LockWait::holder)
-                .containsExactly(tuple(id(2), A, id(1)), tuple(id(3), A, id(1)));
+        assertThat(LockWaits.of(machine.state().locks(), Set.of(id(1), id(3))))
+                .containsExactly(
+                        new LockWait(3, LockWait.Vertex.of(id(3)), B, new LockWait.Vertex(id(2), 2L)),
+                        new LockWait(2, new LockWait.Vertex(id(2), 2L), A, LockWait.Vertex.of(id(1))));
         machine.apply(new Command.Locking(2, new LockOperation.StopWaiting()));
         assertThat(machine.state().locks().isHolder(id(3))).isTrue();
     }
@@ -112,6 +116,42 @@ class LockRulesTest {
     void tokensStayBelowTwoToTheFiftyThirdAfterAnyRestore() {
         assertThat(LockCounters.INITIAL.next(new LogTime(Long.MAX_VALUE)).lastToken())
                 .isBetween(1L << 52, (1L << 53) - (1L << 45));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void unfinishedAbortKeepsItsLocksBeyondTheRetention(boolean upgradedFirst) {
+        if (upgradedFirst) {
+            Given.upgrade().forEach(machine::apply);
+        }
+        lock(1, A);
+        machine.apply(Given.abort(Given.prepared("1")));
+        Given.upgrade().forEach(machine::apply);
+        machine.apply(Given.failure("1"));
+
+        machine.wait(Given.RETENTION.multipliedBy(3));
+        assertThat(machine.state().locks().isHolder(id(1))).isTrue();
+
+        machine.apply(Given.acknowledge("1"));
+        assertThat(machine.state().locks().isIdle()).isTrue();
+        assertThat(machine.wait(Given.RETENTION.multipliedBy(2)).state().isForgotten(id(1)))
+                .isTrue();
+    }
+
+    @Test
+    void tokensRiseWhenALockMovesToAnotherClusterAndBack() {
+        Machine other = new Machine();
+        List<Long> tokens = new ArrayList<>();
+        for (Machine cluster : List.of(machine, machine, other, other, other, other, machine)) {
+            Given.upgrade().forEach(cluster::apply);
+            cluster.setClock(Given.START.plus(MINUTE.multipliedBy(tokens.size())));
+            cluster.apply(new Command.Locking(
+                    ++requests,
+                    new LockOperation.AcquireTimed(A, new LockHolder.Timed("job", Header.NO_NAME), MINUTE, MINUTE)));
+            tokens.add(cluster.state().locks().counters().lastToken());
+        }
+
+        assertThat(tokens).isSorted().doesNotHaveDuplicates();
     }
 
     private static TransactionId id(int number) {

@@ -11,7 +11,8 @@ import java.util.SplittableRandom;
 
 /**
  * One seeded run of transactions and timed holders that contend for four locks. Commands are duplicated, clocks jump,
- * snapshots are taken, and half of the runs restore a backup. At the end every lock must be free.
+ * snapshots are taken, and half of the runs restore a backup or raise the feature level.
+ * At the end every lock must be free.
  */
 final class LockRun {
 
@@ -39,9 +40,13 @@ final class LockRun {
     private void run() {
         apply(new Command.AdoptPolicy(new Policy(LIFETIME, LIFETIME)));
         int backupAt = random.nextInt(STEPS);
+        int upgradeAt = random.nextInt(2 * STEPS);
         CoordinatorState backup = state;
         for (int step = 0; step < STEPS; step++) {
             wall += random.nextInt(40) == 0 ? random.nextLong(-5_000, 15_000) : random.nextLong(200);
+            if (step == upgradeAt) {
+                Given.upgrade().forEach(this::apply);
+            }
             backup = step == backupAt ? state : backup;
             if (step == backupAt + STEPS / 4 && random.nextBoolean()) {
                 restore(backup);

@@ -19,7 +19,7 @@ import java.util.function.BooleanSupplier;
  */
 final class OpenPolls implements Polls {
 
-    /** Half of Tomcat's connections, so that polls cannot lock out commits. */
+    /** A third of Tomcat's connections, so that polls cannot lock out commits. */
     private static final int MAX_OPEN = 4_096;
 
     /** An open request holds about 120 KB, mostly Tomcat's buffers; this keeps polls within 30 % of the heap. */
@@ -73,6 +73,11 @@ final class OpenPolls implements Polls {
         } finally {
             open.remove(Thread.currentThread());
         }
+    }
+
+    @Override
+    public int open() {
+        return open.size();
     }
 
     private static UnavailableException stopping() {

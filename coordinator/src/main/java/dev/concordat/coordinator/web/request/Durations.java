@@ -2,6 +2,7 @@ package dev.concordat.coordinator.web.request;
 
 import dev.concordat.protocol.internal.DurationText;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /** Parses the durations in requests, which are positive and in a format that {@link DurationText} accepts. */
 public final class Durations {
@@ -16,12 +17,18 @@ public final class Durations {
      * @throws IllegalArgumentException if it is malformed, shorter than a millisecond or longer than {@code longest}
      */
     public static Duration parse(String text, Duration longest) {
+        return parse(text, longest, null);
+    }
+
+    /** Reads a duration as above, with the limit that the named property sets. */
+    public static Duration parse(String text, Duration longest, @Nullable String property) {
         Duration duration = parse(text);
         if (duration.compareTo(SHORTEST) < 0) {
             throw new IllegalArgumentException("the duration must be at least a millisecond");
         }
         if (duration.compareTo(longest) > 0) {
-            throw new IllegalArgumentException("the duration must be at most " + longest);
+            throw new IllegalArgumentException("the duration must be at most " + longest
+                    + (property == null ? "" : " (the coordinators' " + property + ")"));
         }
         return duration;
     }

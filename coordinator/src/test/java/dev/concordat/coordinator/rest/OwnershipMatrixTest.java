@@ -1,0 +1,236 @@
+package dev.concordat.coordinator.rest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.coordinator.log.FeatureLevels;
+import dev.concordat.coordinator.rest.RunningNode.Answer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Supplier;
+import org.awaitility.Awaitility;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Walks every route with every role against own, foreign and ownerless transactions (S25). */
+@BesideTheLog
+class OwnershipMatrixTest {
+
+    private static final List<String> OUTSIDERS = List.of("client", "participant", "both");
+    private static final String BRANCH = "{'branch':'1','participant':'bank','vote':'read-only'}";
+
+    @TempDir
+    static Path directory;
+
+    private static RunningNode node;
+
+    @BeforeAll
+    static void start() throws IOException {
+        Path tokens = Files.writeString(directory.resolve("tokens"), """
+                shop         client              the-token-of-shop
+                bank         participant         the-token-of-bank
+                client       client              the-token-of-client
+                participant  participant         the-token-of-participant
+                both         client,participant  the-token-of-both
+                viewer       viewer              the-token-of-viewer
+                operator     operator            the-token-of-operator
+                """);
+        node = RunningNode.start(directory.resolve("data"), "--concordat.security.token-file=" + tokens);
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> node.log().applied().nodes().level() == FeatureLevels.supported());
+    }
+
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
+
+    /** The participant {@code bank} begins a transaction without an owner. */
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", "bank"})
+    void noRouteRevealsTheIdOfAHolderToOutsiders(String beganBy) {
+        String lock = "held-" + beganBy;
+        String id = begin(beganBy, lock);
+
+        for (String outsider : OUTSIDERS) {
+            assertThat(walk(outsider, () -> node.newId().value(), lock).values())
+                    .as(outsider)
+                    .noneMatch(answer -> answer.response().body().contains(id));
+        }
+        for (String reader : List.of("viewer", "operator")) {
+            assertThat(send(reader, "GET", "/v1/locks/" + lock, null).text("transaction"))
+                    .isEqualTo(id);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"shop,,active", "shop,commit,committed", "bank,commit,committed", "bank,abort,aborted"})
+    void outsiderThatKnowsTheIdNeitherReadsNorDecides(String beganBy, @Nullable String decision, String status) {
+        String lock = beganBy + decision;
+        String id = begin(beganBy, lock);
+        if (decision != null) {
+            assertThat(send("shop", "POST", "/v1/transactions/" + id + "/" + decision, "{}")
+                            .status())
+                    .isEqualTo(200);
+        }
+
+        for (String outsider : OUTSIDERS) {
+            Map<String, Answer> answers = walk(outsider, () -> id, lock);
+            assertThat(List.of("get", "commit", "abort", "enlist", "retry", "resolve"))
+                    .allSatisfy(operation -> assertThat(answers)
+                            .hasEntrySatisfying(operation, answer -> assertThat(answer.status())
+                                    .as("%s by %s", operation, outsider)
+                                    .isEqualTo(403)));
+        }
+        walk("viewer", () -> id, lock);
+
+        for (String reader : List.of("shop", "viewer", "operator")) {
+            assertThat(view(reader, id).text("status")).isEqualTo(status);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"shop", "bank", "unknown"})
+    void inventedCycleAbortsNothingAndCancelsNoStatementOfAnotherParticipant(String beganBy) {
+        String older = olderId();
+        String id = beganBy.equals("unknown") ? node.newId().value() : begin(beganBy, "invented-" + beganBy);
+
+        reportUntilVictim("participant", wait(id, older), wait(older, id));
+
+        assertThat(report("bank", wait(id, olderId())).json().path("aborted")).isEmpty();
+        assertThat(send("shop", "POST", "/v1/transactions/" + id + "/commit", "{'branches':[" + BRANCH + "]}")
+                        .text("status"))
+                .isEqualTo("committed");
+    }
+
+    @Test
+    void inventedWaitDoesNotAbortATransactionThatWaitsForALock() throws Exception {
+        String older = olderId();
+        send("both", "PUT", "/v1/transactions/" + older + "/locks", "{'names':['bait']}");
+        String id = node.newId().value();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<Answer> waiter = threads.submit(
+                    () -> send("shop", "PUT", "/v1/transactions/" + id + "/locks", "{'names':['bait'],'wait':'50s'}"));
+
+            assertThat(reportUntilVictim("both", wait(older, id)).response().body())
+                    .contains(older)
+                    .doesNotContain(id);
+
+            assertThat(send("both", "POST", "/v1/transactions/" + older + "/abort", "{'reason':'deadlock: a cycle'}")
+                            .text("reason"))
+                    .isEqualTo("deadlock");
+            assertThat(waiter.get().status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void cycleThatAnEnlistedParticipantReportsAbortsItsVictimAndShowsOtherIdsOnlyToViewers() {
+        String older = olderId();
+        String id = begin("shop", "real");
+        send("bank", "POST", "/v1/transactions/" + id + "/branches", BRANCH);
+
+        reportUntilVictim("bank", wait(id, older), wait(older, id));
+
+        assertThat(view("shop", id).text("reason")).isEqualTo("deadlock");
+        assertThat(view("shop", id).response().body()).doesNotContain(older);
+        assertThat(send("viewer", "GET", "/v1/deadlocks", null).response().body())
+                .contains(id, older);
+    }
+
+    /** Calls every operation of the API description, with a valid body if it can name a transaction or a lock. */
+    private static Map<String, Answer> walk(String who, Supplier<String> ids, String lock) {
+        Map<String, Answer> answers = new TreeMap<>();
+        node.get("/v3/api-docs")
+                .json()
+                .path("paths")
+                .forEachEntry((path, methods) -> methods.forEachEntry((method, described) -> {
+                    String operation = described.path("operationId").asString();
+                    String id = ids.get();
+                    String target = (path.equals("/v1/lock") ? path + "?name={name}" : path)
+                            .replace("{id}", id)
+                            .replace("{name}", lock)
+                            .replaceAll("\\{\\w+}", "1");
+                    if (operation.startsWith("releaseLock")) {
+                        target += (target.contains("?") ? "&" : "?") + "token=1";
+                    }
+                    String body =
+                            switch (operation) {
+                                case "enlist" -> BRANCH;
+                                case "commits" ->
+                                    "{'commits':[{'transaction':'" + id + "','branches':[" + BRANCH + "]}]}";
+                                case "outcomes" ->
+                                    "{'inquiries':[{'transaction':'" + id + "','branch':'1','expired':true}]}";
+                                case "acquireTransactionLocks" -> "{'names':['" + lock + "']}";
+                                default -> operation.startsWith("acquireLock") ? "{'holder':'h','ttl':'1s'}" : null;
+                            };
+                    Answer answer = send(who, method.toUpperCase(Locale.ROOT), target, body);
+                    assertThat(body != null && answer.status() == 400)
+                            .as(answer.response().body())
+                            .isFalse();
+                    answers.put(operation, answer);
+                }));
+        return answers;
+    }
+
+    private static String begin(String who, String lock) {
+        String id = node.newId().value();
+        assertThat(send(who, "PUT", "/v1/transactions/" + id + "/locks", "{'names':['" + lock + "'],'timeout':'10m'}")
+                        .status())
+                .isEqualTo(200);
+        return id;
+    }
+
+    private static String olderId() {
+        return node.idAt(System.currentTimeMillis() - 1_000).value();
+    }
+
+    private static String wait(String waiter, String holder) {
+        return "{'wait':'1','transaction':'%s','holder':{'transaction':'%s'}}".formatted(waiter, holder);
+    }
+
+    private static Answer reportUntilVictim(String who, String... waits) {
+        return Awaitility.await()
+                .atMost(Duration.ofSeconds(40))
+                .until(
+                        () -> report(who, waits),
+                        answer -> !answer.json().path("aborted").isEmpty());
+    }
+
+    private static Answer report(String who, String... waits) {
+        return send(
+                who,
+                "POST",
+                "/v1/waits",
+                "{'participant':'%s','instance':'i','waits':[%s]}".formatted(who, String.join(",", waits)));
+    }
+
+    private static Answer view(String who, String id) {
+        return send(who, "GET", "/v1/transactions/" + id, null);
+    }
+
+    private static Answer send(String who, String method, String path, @Nullable String body) {
+        return node.send(
+                method,
+                path,
+                body == null ? null : body.replace('\'', '"'),
+                "Authorization",
+                "Bearer the-token-of-" + who,
+                "Content-Type",
+                "application/json");
+    }
+}
