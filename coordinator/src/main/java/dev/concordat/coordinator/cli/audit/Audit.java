@@ -95,7 +95,8 @@ public final class Audit {
             EvidenceCollector looks =
                     looks(options.at(only(Targets.group(options.targets(), secrets.token()))), secrets, err);
             Evidence evidence = looks.lost();
-            LostReport report = new LostReport(evidence, looks.lostUntil(), urls(options));
+            LostReport report =
+                    new LostReport(evidence, looks.lostUntil(), urls(options), InitiatorLogs.read(options.logs()));
             out.print(options.json() ? report.json() + "\n" : report.text());
             out.flush();
             return report.verdict().exitCode();

@@ -26,6 +26,7 @@ final class DatabaseReader {
     private final DatabaseUrl url;
     private final ReadBounds bounds;
     private final FenceReader fence;
+    private final OutboxReader outbox;
     private final @Nullable String user;
     private final Secrets secrets;
 
@@ -35,6 +36,7 @@ final class DatabaseReader {
         this.url = url;
         this.bounds = bounds;
         this.fence = new FenceReader(name, url, cluster, bounds);
+        this.outbox = new OutboxReader(name, url, cluster, bounds);
         this.user = user;
         this.secrets = secrets;
     }
@@ -68,9 +70,12 @@ final class DatabaseReader {
             }
             ProductReader.Prepared listed = product.prepared(connection, name, bounds.prepared());
             List<PreparedBranch> prepared = new ArrayList<>(listed.branches());
-            DatabaseReading.TccTable tccTable = product.tccTable(connection);
-            boolean tccCutShort = tccTable == DatabaseReading.TccTable.READ
+            DatabaseReading.TableAccess tccTable = product.access(connection, "concordat_tcc");
+            boolean tccCutShort = tccTable == DatabaseReading.TableAccess.READ
                     && new TccReader(name, url, bounds).read(connection, prepared);
+            DatabaseReading.TableAccess outboxTable = product.access(connection, "concordat_outbox");
+            boolean outboxCutShort =
+                    outboxTable == DatabaseReading.TableAccess.READ && outbox.read(connection, prepared);
             ServerReading server = product.server(connection);
             boolean hasFence = product.hasFence(connection);
             FenceReader.Rows rows = hasFence ? query.read(connection) : FenceReader.Rows.NONE;
@@ -85,8 +90,9 @@ final class DatabaseReader {
                     hasFence ? fence.oldestRow(connection) : null,
                     hasFence ? fence.participants(connection) : Collections.emptySortedSet(),
                     rows.cutShort(),
-                    listed.cutShort() || tccCutShort,
-                    tccTable);
+                    listed.cutShort() || tccCutShort || outboxCutShort,
+                    tccTable,
+                    outboxTable);
         } catch (SQLException e) {
             throw DatabaseFailure.of(url, e);
         }

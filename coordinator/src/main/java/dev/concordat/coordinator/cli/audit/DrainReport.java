@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -24,10 +25,12 @@ import tools.jackson.databind.json.JsonMapper;
  */
 record DrainReport(String cluster, List<String> remaining, int databases) {
 
+    private static final int NOT_FOUND = 404;
+
     static final String USAGE = """
             usage: java -jar concordat-coordinator.jar drained --coordinator=URL[,URL…] [--database=JDBC-URL…] [option…]
 
-            Checks that a cluster gets no new transactions, has none unfinished, and has no prepared branch. Read-only.
+            Checks that a cluster has no new or unfinished transaction, lock, prepared branch or held message. Read-only.
 
               --coordinator=URL[,URL…]  all nodes of the draining cluster
               --database=JDBC-URL       a participant's database; once for each
@@ -47,12 +50,14 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
         List<String> remaining = new ArrayList<>();
         for (DatabaseReader database : databases) {
             DatabaseReading reading = database.of(List.of());
-            long prepared = reading.prepared().stream()
+            reading.prepared().stream()
                     .filter(branch -> branch.cluster().equals(options.cluster()))
-                    .count();
-            if (prepared > 0) {
-                remaining.add("branches prepared in " + reading.database() + ": " + prepared);
-            }
+                    .collect(Collectors.groupingBy(
+                            branch -> branch.messages() == null ? "branches prepared" : "branches with held messages",
+                            TreeMap::new,
+                            Collectors.counting()))
+                    .forEach((kind, count) -> remaining.add(kind + " in " + reading.database() + ": " + count));
+            remaining.addAll(reading.gaps());
         }
         for (String status : List.of("active", "committing", "aborting")) {
             newest(coordinators, "&status=" + status)
@@ -64,6 +69,8 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
                         + options.quiet().toSeconds()
                         + " s; check that all initiators have concordat.coordinator.clusters." + options.cluster()
                         + ".draining=true"));
+        firstLock(coordinators)
+                .ifPresent(name -> remaining.add("locks are held or waited for, such as '" + name + "'"));
         coordinators.urls().forEach(node -> undecided(coordinators, node).ifPresent(remaining::add));
         return new DrainReport(options.cluster(), remaining, databases.size());
     }
@@ -74,6 +81,16 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
             throw page.failure();
         }
         return page.body().path("items").valueStream().findFirst().map(TransactionReader::view);
+    }
+
+    /** A timed lock belongs to no transaction. A version without locks returns 404. */
+    private static Optional<String> firstLock(Coordinators coordinators) {
+        Answer page = coordinators.get("v1/locks?limit=1", "items");
+        if (page.isProblem() && page.status() != NOT_FOUND) {
+            throw page.failure();
+        }
+        return page.body().path("items").valueStream().findFirst().map(lock -> lock.path("name")
+                .asString(""));
     }
 
     /** Each node knows only the inquiries that it received itself. */

@@ -6,10 +6,13 @@ import dev.concordat.coordinator.cli.audit.judgement.Loss;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.Verdict;
 import dev.concordat.coordinator.cli.client.Paragraph;
+import dev.concordat.protocol.TransactionId;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.SerializationFeature;
@@ -27,7 +30,8 @@ final class LostReport {
 
               --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond
               --database=JDBC-URL       a participant's database, jdbc:postgresql|mysql|mariadb://host:port/name; once for each
-              --user=ROLE               database role; it needs only SELECT on concordat_fence
+              --log=FILE                a log of an initiator, which shows the branches left out of a commit; once for each
+              --user=ROLE               database role; it needs only SELECT on concordat_fence, _tcc and _outbox
               --cluster=ID              as concordat.cluster-id of the nodes (concordat)
               --fence-retention=TIME    the participants' shortest concordat.participant.fence-retention, or off (7d)
               --token-file=FILE         file with the token for the coordinators, if the environment has none
@@ -35,7 +39,7 @@ final class LostReport {
               --help
 
             environment: PGPASSWORD (or ~/.pgpass) and MYSQL_PWD for the databases, CONCORDAT_TOKEN for the coordinators
-            exit code: 0 nothing is lost, 4 something is, 1 the query failed
+            exit code: 0 nothing is lost, 4 something is or a table could not be checked, 1 the query failed
             """;
 
     private static final JsonMapper JSON =
@@ -45,25 +49,43 @@ final class LostReport {
     private final @Nullable Instant until;
     private final Map<String, String> urls;
     private final List<Loss> losses;
+    private final List<String> gaps;
 
     /**
      * Creates the report.
      *
      * @param until null if the cluster was never restored
      * @param urls the database URLs, in a form that is safe to print
+     * @param listed the branch lists from the initiators' logs
      */
-    LostReport(Evidence evidence, @Nullable Instant until, Map<String, String> urls) {
+    LostReport(
+            Evidence evidence,
+            @Nullable Instant until,
+            Map<String, String> urls,
+            Map<TransactionId, Set<String>> listed) {
         this.evidence = evidence;
         this.until = until;
         this.urls = urls;
-        this.losses = Loss.of(evidence);
+        this.losses = Loss.of(evidence).stream()
+                .map(loss -> loss.withListed(listed.get(loss.transaction())))
+                .toList();
+        this.gaps = evidence.databases().stream()
+                .flatMap(reading -> reading.gaps().stream())
+                .toList();
     }
 
     Verdict verdict() {
-        return losses.isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
+        return losses.isEmpty() && gaps.isEmpty() ? Verdict.CLEAN : Verdict.WARNINGS;
     }
 
     String text() {
+        return lossesText()
+                + gaps.stream()
+                        .map(gap -> Paragraph.of("INCOMPLETE: " + gap + ".", ""))
+                        .collect(Collectors.joining());
+    }
+
+    private String lossesText() {
         if (until == null) {
             return "The cluster was never restored from a backup: nothing is lost.\n";
         }
@@ -76,7 +98,9 @@ final class LostReport {
                 start
                         + "These are still prepared, and hold their locks until you commit or roll them back. A"
                         + " fence row in any database determines the outcome, so this report is valid only if every"
-                        + " participant's database is among " + databases() + ".",
+                        + " participant's database is among " + databases()
+                        + ". It also needs the logs of all initiators as --log:"
+                        + " only their 'left out' lines show the branches that a commit excluded, such as those of lost calls.",
                 ""));
         losses.forEach(loss -> text.append("\n").append(text(loss)));
         return text.toString();
@@ -90,14 +114,14 @@ final class LostReport {
         String meaning =
                 switch (loss.outcome()) {
                     case COMMITTED ->
-                        "was COMMITTED: " + rows(loss, true) + ". Commit the rest; only a branch that its"
-                                + " initiator left out of the commit on purpose, as its log says, is rolled back.";
+                        "was COMMITTED: " + rows(loss, true)
+                                + ". Commit the rest, except for branches that were left out.";
                     case ABORTED ->
                         "was ABORTED: " + rows(loss, false) + ", and none is committed. Roll back the rest.";
                     case OPEN ->
                         "took effect NOWHERE. Check what the initiator returned to its caller. If it reported a"
-                                + " commit, commit all branches. Otherwise roll all of them back. Do the same in every"
-                                + " database.";
+                                + " commit, commit all branches that were not left out. Otherwise roll all of them back."
+                                + " Do the same in every database.";
                     case UNKNOWN ->
                         "has an UNKNOWN outcome: it is older than the fence retention, so the row of a committed branch"
                                 + " may have been purged. Check the data of every participant and the initiator's log,"
@@ -113,15 +137,22 @@ final class LostReport {
                     .append(branch.name().participant())
                     .append(", prepared ")
                     .append(branch.age().toSeconds())
-                    .append(" s ago:\n");
-            if (loss.outcome() != Loss.Outcome.ABORTED) {
-                text.append("    ").append(Loss.statement(branch, true)).append("\n");
-            }
-            if (loss.outcome() != Loss.Outcome.COMMITTED) {
-                text.append("    ").append(Loss.statement(branch, false)).append("\n");
-            }
+                    .append(loss.isLeftOut(branch) ? " s ago, left out:\n" : " s ago:\n");
+            statements(loss, branch).values().forEach(sql -> text.append(sql.indent(4)));
         }
         return text.toString();
+    }
+
+    /** Returns the SQL of each action that the evidence permits. */
+    private static Map<String, String> statements(Loss loss, PreparedBranch branch) {
+        Map<String, String> statements = new LinkedHashMap<>();
+        if (!loss.isLeftOut(branch) && loss.outcome() != Loss.Outcome.ABORTED) {
+            statements.put("commit", Loss.statement(branch, true));
+        }
+        if (loss.isLeftOut(branch) || loss.outcome() != Loss.Outcome.COMMITTED) {
+            statements.put("rollback", Loss.statement(branch, false));
+        }
+        return statements;
     }
 
     private static String rows(Loss loss, boolean work) {
@@ -139,6 +170,7 @@ final class LostReport {
         if (until != null) {
             root.put("lostUntil", until.toString());
         }
+        gaps.forEach(root.putArray("incomplete")::add);
         var transactions = root.putArray("transactions");
         losses.forEach(loss -> describe(transactions.addObject(), loss));
         return JSON.writeValueAsString(root);
@@ -157,15 +189,21 @@ final class LostReport {
         }
         var prepared = node.putArray("prepared");
         for (PreparedBranch branch : loss.prepared()) {
-            prepared.addObject()
+            ObjectNode item = prepared.addObject()
                     .put("database", branch.database())
                     .put("url", urls.getOrDefault(branch.database(), ""))
                     .put("branch", branch.name().branch().value())
                     .put("participant", branch.name().participant().value())
-                    .put(
-                            branch.tcc() == null ? "gid" : "tcc",
-                            branch.tcc() == null ? branch.gid() : branch.tcc().method())
-                    .put("ageSeconds", branch.age().toSeconds());
+                    .put("ageSeconds", branch.age().toSeconds())
+                    .put("leftOut", loss.isLeftOut(branch));
+            if (branch.messages() != null) {
+                item.put("messages", branch.messages().count());
+            } else if (branch.tcc() != null) {
+                item.put("tcc", branch.tcc().method());
+            } else {
+                item.put("gid", branch.gid());
+            }
+            statements(loss, branch).forEach(item::put);
         }
     }
 }

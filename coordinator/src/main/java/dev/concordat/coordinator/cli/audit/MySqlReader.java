@@ -7,6 +7,7 @@ import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.internal.XaNames;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
@@ -158,14 +159,12 @@ final class MySqlReader implements ProductReader {
 
     /** The server does not reveal whether a table exists that the user may not read. */
     @Override
-    public DatabaseReading.TccTable tccTable(Connection connection) throws SQLException {
+    public DatabaseReading.TableAccess access(Connection connection, String table) throws SQLException {
         try {
-            return exists(connection, "concordat_tcc")
-                    ? DatabaseReading.TccTable.READ
-                    : DatabaseReading.TccTable.ABSENT;
+            return exists(connection, table) ? DatabaseReading.TableAccess.READ : DatabaseReading.TableAccess.ABSENT;
         } catch (SQLException e) {
             if (e.getErrorCode() == TABLE_DENIED) {
-                return DatabaseReading.TccTable.UNREADABLE;
+                return DatabaseReading.TableAccess.UNREADABLE;
             }
             throw e;
         }
@@ -210,5 +209,17 @@ final class MySqlReader implements ProductReader {
                     case 1969, 3024 -> DatabaseFailure.TOO_SLOW;
                     default -> null;
                 });
+    }
+
+    @Override
+    public String insertIfAbsent(String rest) {
+        return "INSERT IGNORE INTO " + rest;
+    }
+
+    /** A table scan would wait for the rows of prepared branches. */
+    @Override
+    public String finishHeld(boolean commit) {
+        String table = "concordat_outbox FORCE INDEX (concordat_outbox_held_by)";
+        return commit ? "UPDATE " + table + " SET held_by = NULL" : "DELETE concordat_outbox FROM " + table;
     }
 }

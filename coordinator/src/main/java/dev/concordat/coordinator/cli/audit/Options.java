@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param settle the delay after the first pass before suspicious transactions are checked again
  * @param fenceRetention the shortest among the participants; zero if none of them purges
  * @param quiet how long a drained cluster must have had no new transaction
+ * @param logs the initiators' log files
  */
 record Options(
         List<Target> targets,
@@ -37,7 +38,8 @@ record Options(
         Duration since,
         Duration settle,
         Duration fenceRetention,
-        Duration quiet) {
+        Duration quiet,
+        List<String> logs) {
 
     static final String USAGE = """
             usage: java -jar concordat-coordinator.jar audit --coordinator=URL[,URL…] --database=JDBC-URL… [option…]
@@ -47,7 +49,7 @@ record Options(
               --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond;
                                         also those of several clusters, each optionally as ID=URL[,URL…]
               --database=JDBC-URL       a participant's database, jdbc:postgresql|mysql|mariadb://host:port/name; once for each
-              --user=ROLE               database role; it needs only SELECT on concordat_fence
+              --user=ROLE               database role; it needs only SELECT on concordat_fence, _tcc and _outbox
               --cluster=ID              as concordat.cluster-id of the nodes (concordat)
               --since=DURATION          how far back fence rows are read, by the start time of their branch (PT24H)
               --settle=DURATION         delay before suspicious transactions are checked again (PT5S)
@@ -61,7 +63,7 @@ record Options(
             """;
 
     static final Set<String> OF_LOST =
-            Set.of("coordinator", "database", "user", "cluster", "token-file", "fence-retention");
+            Set.of("coordinator", "database", "user", "cluster", "token-file", "fence-retention", "log");
     static final Set<String> OF_AUDIT =
             Set.of("coordinator", "database", "user", "cluster", "token-file", "since", "settle", "fence-retention");
 
@@ -91,7 +93,8 @@ record Options(
                 since,
                 settle,
                 fenceRetention,
-                quiet);
+                quiet,
+                logs);
     }
 
     /** Whether the arguments request help. */
@@ -133,7 +136,8 @@ record Options(
                 since == null ? Duration.ofHours(24) : duration("since", since, LONGEST_SINCE),
                 settle == null ? Duration.ofSeconds(5) : duration("settle", settle, LONGEST_SETTLE),
                 fenceRetention(single(given, "fence-retention")),
-                quiet == null ? Duration.ofSeconds(60) : duration("quiet", quiet, LONGEST_SINCE));
+                quiet == null ? Duration.ofSeconds(60) : duration("quiet", quiet, LONGEST_SINCE),
+                given.getOrDefault("log", List.of()));
     }
 
     private static Duration fenceRetention(@Nullable String text) {

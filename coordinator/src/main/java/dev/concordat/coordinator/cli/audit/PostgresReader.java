@@ -5,6 +5,7 @@ import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
+import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -135,13 +136,13 @@ final class PostgresReader implements ProductReader {
     }
 
     @Override
-    public DatabaseReading.TccTable tccTable(Connection connection) throws SQLException {
-        if (ProductReader.flag(connection, "select to_regclass('concordat_tcc') is null")) {
-            return DatabaseReading.TccTable.ABSENT;
+    public DatabaseReading.TableAccess access(Connection connection, String table) throws SQLException {
+        if (ProductReader.flag(connection, "select to_regclass('" + table + "') is null")) {
+            return DatabaseReading.TableAccess.ABSENT;
         }
-        return ProductReader.flag(connection, "select has_table_privilege(to_regclass('concordat_tcc')::oid, 'select')")
-                ? DatabaseReading.TccTable.READ
-                : DatabaseReading.TccTable.UNREADABLE;
+        return ProductReader.flag(connection, "select has_table_privilege(to_regclass('" + table + "')::oid, 'select')")
+                ? DatabaseReading.TableAccess.READ
+                : DatabaseReading.TableAccess.UNREADABLE;
     }
 
     @Override
@@ -173,5 +174,15 @@ final class PostgresReader implements ProductReader {
                     case "57014" -> DatabaseFailure.TOO_SLOW;
                     default -> null;
                 });
+    }
+
+    @Override
+    public String insertIfAbsent(String rest) {
+        return "INSERT INTO " + rest + " ON CONFLICT DO NOTHING";
+    }
+
+    @Override
+    public String finishHeld(boolean commit) {
+        return commit ? "UPDATE concordat_outbox SET held_by = NULL" : "DELETE FROM concordat_outbox";
     }
 }

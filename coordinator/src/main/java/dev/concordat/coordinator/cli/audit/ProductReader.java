@@ -39,7 +39,13 @@ interface ProductReader {
 
     boolean hasFence(Connection connection) throws SQLException;
 
-    DatabaseReading.TccTable tccTable(Connection connection) throws SQLException;
+    DatabaseReading.TableAccess access(Connection connection, String table) throws SQLException;
+
+    /** Returns an insert that ignores a duplicate key; {@code rest} follows {@code INSERT INTO}. */
+    String insertIfAbsent(String rest);
+
+    /** Returns a statement that releases or deletes held messages, up to its {@code WHERE}. */
+    String finishHeld(boolean commit);
 
     /** Returns the SQL for the time that lies a number of seconds back, which is its one parameter. */
     String secondsAgo();

@@ -15,7 +15,7 @@ record TccReader(String database, DatabaseUrl url, ReadBounds bounds) {
 
     private String query() {
         return """
-            select transaction_id, branch, participant, coordinator, name, timeout_ms, failures, last_error,
+            select transaction_id, branch, participant, coordinator, name, timeout_ms, failures, last_error, state,
                    %s as age
             from concordat_tcc where state in ('trying', 'tried') order by created_at limit ?
             """.formatted(url.product().ageMillis());
@@ -50,6 +50,10 @@ record TccReader(String database, DatabaseUrl url, ReadBounds bounds) {
                 Duration.ofMillis(row.getLong("timeout_ms")),
                 Duration.ofMillis(row.getLong("age")),
                 List.of(),
-                new PreparedBranch.Tcc(row.getString("name"), row.getInt("failures"), row.getString("last_error")));
+                new PreparedBranch.Tcc(
+                        row.getString("name"),
+                        row.getInt("failures"),
+                        row.getString("last_error"),
+                        row.getString("state").equals("tried")));
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.cli.audit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.coordinator.cli.audit.judgement.BranchName;
 import dev.concordat.coordinator.cli.audit.judgement.DatabaseReading;
@@ -12,11 +13,15 @@ import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.Purge;
 import dev.concordat.coordinator.cli.audit.judgement.Word;
+import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.protocol.BranchView;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.TransactionView;
+import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,6 +30,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the report texts that an operator reads during an incident. */
 class ReportsTest {
@@ -37,6 +43,8 @@ class ReportsTest {
     private final List<FenceRow> fence = new ArrayList<>();
     private final TreeMap<TransactionId, Word> words = new TreeMap<>();
     private Purge purge = Purge.OFF;
+
+    private DatabaseReading.TableAccess outbox = DatabaseReading.TableAccess.ABSENT;
 
     private static TransactionId id(int number) {
         return TransactionId.parse("01JD7V9K2M" + String.format("%016d", number));
@@ -84,7 +92,8 @@ class ReportsTest {
                 new TreeSet<>(),
                 false,
                 false,
-                DatabaseReading.TccTable.ABSENT));
+                DatabaseReading.TableAccess.ABSENT,
+                outbox));
         return new Evidence("concordat", NOW, readings, words, Homes.of(readings), false, purge);
     }
 
@@ -131,7 +140,7 @@ class ReportsTest {
         fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "1", "bank-a"), true));
         prepared(2, 600, lost);
 
-        LostReport report = new LostReport(evidence(), NOW, URLS);
+        LostReport report = new LostReport(evidence(), NOW, URLS, Map.of());
 
         assertThat(report.verdict().exitCode()).isEqualTo(4);
         assertThat(report.text())
@@ -148,7 +157,7 @@ class ReportsTest {
         prepared(1, 700, new Word.Lost(NOW));
         purge = Purge.at(NOW, Duration.ofDays(7), NOW);
 
-        assertThat(new LostReport(evidence(), NOW, URLS).text())
+        assertThat(new LostReport(evidence(), NOW, URLS, Map.of()).text())
                 .contains("has an UNKNOWN outcome", "COMMIT PREPARED", "ROLLBACK PREPARED")
                 .doesNotContain("NOWHERE");
         assertThat(audited()).contains("before 2026-12-15T03:00:00Z may have been purged");
@@ -158,9 +167,47 @@ class ReportsTest {
 
     @Test
     void reportsNoLossWithoutARestore() {
-        LostReport report = new LostReport(evidence(), null, URLS);
+        LostReport report = new LostReport(evidence(), null, URLS, Map.of());
 
         assertThat(report.text()).contains("never restored");
         assertThat(report.verdict().exitCode()).isZero();
+    }
+
+    @Test
+    void unreadableOutboxIsNotReportedAsNothingLost() {
+        outbox = DatabaseReading.TableAccess.UNREADABLE;
+
+        LostReport report = new LostReport(evidence(), NOW, URLS, Map.of());
+
+        assertThat(report.verdict().exitCode()).isEqualTo(4);
+        assertThat(report.text()).contains("concordat_outbox");
+    }
+
+    @Test
+    void rollsBackABranchThatTheInitiatorLeftOut(@TempDir Path directory) throws IOException {
+        prepared(1, 700, new Word.Lost(NOW));
+        fence.add(new FenceRow("bank_b", BranchName.of(id(1).value(), "1", "bank-a"), true));
+        Path log = Files.writeString(
+                directory.resolve("log"),
+                "{\"message\":\"Unlisted branches are left out of the commit, transaction=" + id(1)
+                        + ", listed=[1, 2.1], leftOut=[2]\"}");
+
+        assertThat(new LostReport(evidence(), NOW, URLS, InitiatorLogs.read(List.of(log.toString()))).text())
+                .contains("was COMMITTED", "ROLLBACK PREPARED")
+                .doesNotContain("COMMIT PREPARED");
+    }
+
+    @Test
+    void rejectsMissingBinaryAndTruncatedLogs(@TempDir Path directory) throws IOException {
+        Files.write(directory.resolve("binary"), new byte[] {31, -117, 8, 0});
+        Files.writeString(
+                directory.resolve("truncated"), "left out of the commit, transaction=" + id(1) + ", listed=[1, ");
+
+        for (String name : List.of("missing", "binary", "truncated")) {
+            assertThatThrownBy(() ->
+                            InitiatorLogs.read(List.of(directory.resolve(name).toString())))
+                    .isInstanceOf(ClientFailure.class)
+                    .hasMessageContaining(name);
+        }
     }
 }

@@ -31,9 +31,14 @@ public record BranchName(TransactionId transaction, BranchId branch, Participant
 
     /**
      * Whether the branch leaves its evidence in a database. The id of a branch of another kind of resource ends with {@code .0} and
-     * that resource's name; of those, only TCC branches use the fence.
+     * that resource's name; of those, only TCC branches and held messages use the fence. Older starters' resource
+     * {@code outbox} does not.
      */
     boolean isInDatabase() {
-        return !branch.value().matches(".*\\.0(?!tcc)[a-z][a-z0-9]{2,7}");
+        return holdsMessages() || !branch.value().matches(".*\\.0(?!tcc)[a-z][a-z0-9]{2,7}");
+    }
+
+    boolean holdsMessages() {
+        return branch.value().endsWith(".0outbox2");
     }
 }

@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.cli.audit.judgement;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param cutShort whether there were more rows than were read
  * @param preparedCutShort whether there were more prepared transactions than were read
  * @param tccTable whether the open TCC branches are among {@code prepared}
+ * @param outboxTable whether the held messages are among {@code prepared}
  */
 public record DatabaseReading(
         String database,
@@ -32,10 +34,11 @@ public record DatabaseReading(
         SortedSet<String> participants,
         boolean cutShort,
         boolean preparedCutShort,
-        TccTable tccTable) {
+        TableAccess tccTable,
+        TableAccess outboxTable) {
 
-    /** The state of the table {@code concordat_tcc}. */
-    public enum TccTable {
+    /** The state of a table that only some participants have. */
+    public enum TableAccess {
         ABSENT,
         READ,
         UNREADABLE
@@ -50,6 +53,22 @@ public record DatabaseReading(
 
     /** Whether the reading is complete, so that anything missing from it did not exist. */
     boolean isWhole() {
-        return !cutShort && !preparedCutShort && tccTable != TccTable.UNREADABLE;
+        return !cutShort && !preparedCutShort && tccTable != TableAccess.UNREADABLE;
+    }
+
+    /** Returns the reasons why open branches may be missing from this reading, each with its remedy. */
+    public List<String> gaps() {
+        List<String> gaps = new ArrayList<>();
+        if (tccTable == TableAccess.UNREADABLE) {
+            gaps.add("TCC branches in " + database + " were not checked; GRANT SELECT ON concordat_tcc to this role");
+        }
+        if (outboxTable == TableAccess.UNREADABLE) {
+            gaps.add("held messages in " + database
+                    + " were not checked; GRANT SELECT ON concordat_outbox to this role");
+        }
+        if (preparedCutShort) {
+            gaps.add(database + " has more open branches than one run reads; finish the oldest, and run it again");
+        }
+        return gaps;
     }
 }

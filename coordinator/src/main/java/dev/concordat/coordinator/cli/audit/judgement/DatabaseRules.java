@@ -24,7 +24,7 @@ final class DatabaseRules {
                                     "There is no table concordat_fence here, so the outcomes of branches cannot be verified.",
                                     "If this is a participant's database, name its schema: --database='jdbc:postgresql:…?currentSchema=…'.")));
         }
-        if (reading.tccTable() == DatabaseReading.TccTable.UNREADABLE) {
+        if (reading.tccTable() == DatabaseReading.TableAccess.UNREADABLE) {
             found.add(Finding.ofDatabase(
                     Severity.WARNING,
                     Rule.CUT_SHORT,
@@ -32,6 +32,16 @@ final class DatabaseRules {
                     new Words(
                             "This role may not read concordat_tcc, so open TCC branches and missing branches are not reported.",
                             "GRANT SELECT ON concordat_tcc to the role of the audit.")));
+        }
+        if (reading.outboxTable() == DatabaseReading.TableAccess.UNREADABLE) {
+            // A note, because the table holds payloads that an auditor may be denied on purpose.
+            found.add(Finding.ofDatabase(
+                    Severity.NOTE,
+                    Rule.CUT_SHORT,
+                    database,
+                    new Words(
+                            "This role may not read concordat_outbox, so held messages are not reported.",
+                            "GRANT SELECT ON concordat_outbox to the role of the audit.")));
         }
         if (!reading.unreadable().isEmpty()) {
             found.add(Finding.ofDatabase(

@@ -74,7 +74,7 @@ final class Doubts {
                             + held(branch) + ".",
                     BY_ITSELF);
         }
-        if (Delivery.isAcknowledged(view, own) && branch.tcc() != null && "abort".equals(view.decision())) {
+        if (Delivery.isAcknowledged(view, own) && branch.isRecord() && "abort".equals(view.decision())) {
             return waiting(
                     Rule.IN_DOUBT_LEFT_OUT,
                     branch,
@@ -116,6 +116,9 @@ final class Doubts {
     }
 
     private static String state(PreparedBranch branch) {
+        if (branch.messages() != null) {
+            return "It holds messages in the outbox (" + branch.messages().count() + ")";
+        }
         return branch.tcc() == null
                 ? "It is prepared"
                 : "It is an open TCC branch of '" + branch.tcc().method() + "'";

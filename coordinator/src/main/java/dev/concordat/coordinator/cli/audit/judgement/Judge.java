@@ -56,7 +56,7 @@ public final class Judge {
         return evidence.databases().stream()
                 .filter(reading ->
                         reading.server().server().equals(onServer.server().server()))
-                .allMatch(reading -> reading.tccTable() != DatabaseReading.TccTable.ABSENT);
+                .allMatch(reading -> reading.tccTable() != DatabaseReading.TableAccess.ABSENT);
     }
 
     private static Finding foreign(PreparedBranch branch, String cluster) {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A branch that waits for its outcome: a prepared transaction, or an open TCC record.
+ * A branch that waits for its outcome: a prepared transaction, an open TCC record, or held messages.
  *
  * @param database the database that contains it
  * @param cluster id of the coordinators that decide it
@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param tables some of the tables that it holds locks on
  * @param tcc null for a prepared transaction
  * @param xid the name of an XA transaction, as XA statements take it; null in PostgreSQL and for TCC
+ * @param messages null unless the branch holds messages in the outbox
  */
 public record PreparedBranch(
         String database,
@@ -24,15 +25,33 @@ public record PreparedBranch(
         Duration age,
         List<String> tables,
         @Nullable Tcc tcc,
-        @Nullable String xid) {
+        @Nullable String xid,
+        @Nullable Messages messages) {
+
+    /** The held messages of a branch, with the SQL that releases or deletes them, one statement per line. */
+    public record Messages(long count, String commit, String rollback) {}
+
+    /** Creates a branch that holds no messages. */
+    public PreparedBranch(
+            String database,
+            String cluster,
+            BranchName name,
+            Duration timeout,
+            Duration age,
+            List<String> tables,
+            @Nullable Tcc tcc,
+            @Nullable String xid) {
+        this(database, cluster, name, timeout, age, tables, tcc, xid, null);
+    }
 
     /**
      * The record of a TCC branch.
      *
      * @param method the name of its {@code @TccBranch}
      * @param lastError the last failure of its confirm or cancel
+     * @param voted false for an external try that has not returned, which no commit can include
      */
-    public record Tcc(String method, int failures, @Nullable String lastError) {}
+    public record Tcc(String method, int failures, @Nullable String lastError, boolean voted) {}
 
     /** Creates the branch of a prepared transaction. */
     public PreparedBranch(
@@ -63,6 +82,11 @@ public record PreparedBranch(
                     "a cluster id is 1 to 63 letters, digits, hyphens and underscores, the first one a letter or a digit");
         }
         tables = List.copyOf(tables);
+    }
+
+    /** Whether it consists of committed rows, which recovery removes if they remain after an abort. */
+    boolean isRecord() {
+        return tcc != null || messages != null;
     }
 
     /** Returns its name in the database. That of PostgreSQL needs no escaping in a string literal. */

@@ -149,7 +149,7 @@ final class TransactionRules {
     private void judgePrepared(PreparedBranch branch) {
         // A starter without TCC support leaves a tombstone on an abort; the record is cancelled after the next inquiry.
         boolean ended = facts.fence().stream()
-                .filter(row -> row.isWork() || branch.tcc() == null)
+                .filter(row -> row.isWork() || !branch.isRecord())
                 .anyMatch(row ->
                         row.name().equals(branch.name()) && row.database().equals(branch.database()));
         if (ended) {
@@ -227,7 +227,10 @@ final class TransactionRules {
                 && !hasRow(name)
                 && !mayBePurged()
                 && !homes.isEmpty()
-                && homes.stream().allMatch(DatabaseReading::isWhole);
+                && homes.stream().allMatch(DatabaseReading::isWhole)
+                && !(name.holdsMessages()
+                        && homes.stream()
+                                .anyMatch(home -> home.outboxTable() == DatabaseReading.TableAccess.UNREADABLE));
     }
 
     private Finding lost(TransactionView view, BranchView branch, BranchName name) {

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.cli.audit.judgement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests which outcome the databases prove for a decision that was lost in a restore. */
@@ -23,8 +24,12 @@ class LossTest {
     }
 
     @Test
-    void aTombstoneAloneProvesTheAbort() {
-        assertThat(outcome(left().tombstone("a", "1", "bank-a"))).isEqualTo(Loss.Outcome.ABORTED);
+    void tombstoneProvesTheAbortOnlyForAListedBranch() {
+        Loss loss = Loss.of(left().tombstone("a", "1", "bank-a").evidence()).getFirst();
+
+        assertThat(loss.outcome()).isEqualTo(Loss.Outcome.OPEN);
+        assertThat(loss.withListed(Set.of("2")).outcome()).isEqualTo(Loss.Outcome.OPEN);
+        assertThat(loss.withListed(Set.of("1", "2")).outcome()).isEqualTo(Loss.Outcome.ABORTED);
     }
 
     @Test

@@ -35,7 +35,7 @@ final class Scene {
     private long foreignRows;
     private boolean cutShort;
     private boolean preparedCutShort;
-    private DatabaseReading.TccTable tccTable = DatabaseReading.TccTable.ABSENT;
+    private DatabaseReading.TableAccess tccTable = DatabaseReading.TableAccess.ABSENT;
     private boolean listCutShort;
     private boolean summary;
     private Purge purge = Purge.OFF;
@@ -77,11 +77,11 @@ final class Scene {
                 Duration.ofSeconds(30),
                 Duration.ofSeconds(5),
                 List.of(),
-                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error)));
-        return tccTable(DatabaseReading.TccTable.READ);
+                new PreparedBranch.Tcc("fee", error == null ? 0 : 3, error, true)));
+        return tccTable(DatabaseReading.TableAccess.READ);
     }
 
-    Scene tccTable(DatabaseReading.TccTable state) {
+    Scene tccTable(DatabaseReading.TableAccess state) {
         tccTable = state;
         return this;
     }
@@ -253,7 +253,8 @@ final class Scene {
                 first ? new TreeSet<>() : everOfB,
                 first && cutShort,
                 first && preparedCutShort,
-                first ? tccTable : DatabaseReading.TccTable.ABSENT);
+                first ? tccTable : DatabaseReading.TableAccess.ABSENT,
+                DatabaseReading.TableAccess.READ);
     }
 
     private PostgresServerReading startedAt(Instant started) {

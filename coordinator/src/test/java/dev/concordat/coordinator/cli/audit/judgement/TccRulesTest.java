@@ -33,7 +33,7 @@ class TccRulesTest {
     @Test
     void unreadableTableIsAWarningAndProvesNoLoss() {
         assertThat(rules(undeliveredCommit()
-                        .tccTable(DatabaseReading.TccTable.UNREADABLE)
+                        .tccTable(DatabaseReading.TableAccess.UNREADABLE)
                         .committing()))
                 .containsExactly(Rule.CUT_SHORT, Rule.IN_DOUBT_UNDELIVERED);
     }
