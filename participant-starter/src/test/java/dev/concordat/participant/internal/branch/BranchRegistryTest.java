@@ -191,7 +191,9 @@ class BranchRegistryTest {
             call.voted(call.openLocal(), Vote.PREPARED);
             call.failed(call.openCall(), header("\"4.1\";participant=\"ledger\";vote=refused"));
 
-            assertThat(call.report().format()).isEqualTo("\"4\";participant=\"bank\";vote=prepared");
+            assertThat(call.report().format())
+                    .isEqualTo(
+                            "\"4\";participant=\"bank\";vote=prepared, \"4.x\";participant=\"bank\";vote=read-only;cause=\"left-out\"");
         }
     }
 

@@ -13,6 +13,7 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.Vote;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -409,7 +410,7 @@ public final class BranchRegistry {
                         ? missingWork.describe(missing)
                         : cause.detail())
                 .orElse(null);
-        return new BranchReport(own, list(), locked).ofSuccess(refusal);
+        return new BranchReport(own, list(), locked).ofSuccess(refusal, leavesOut());
     }
 
     /** Returns this context's local branches that are prepared. */
@@ -435,6 +436,23 @@ public final class BranchRegistry {
     public synchronized Conclusion conclusion() {
         seal();
         return list().conclusion(causes.first().orElse(null));
+    }
+
+    /** Whether a branch may be prepared that a commit does not include, here or in a nested call. */
+    public synchronized boolean leavesOut() {
+        return responses.hasLeftOut() || !leftOut().isEmpty();
+    }
+
+    /** Returns the ids of the lost calls and of the known branches that a commit does not include. */
+    public synchronized List<String> leftOut() {
+        List<String> ids = new ArrayList<>();
+        branches.forEach((branch, state) -> {
+            if (state instanceof Lost || state instanceof LeftOut) {
+                ids.add(branch.value());
+            }
+        });
+        held.leftOut().forEach(branch -> ids.add(branch.branch()));
+        return ids;
     }
 
     /** Returns every branch that may be prepared and whose participant is known, with those of failed calls last. */

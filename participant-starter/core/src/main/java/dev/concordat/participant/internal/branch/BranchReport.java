@@ -21,13 +21,14 @@ record BranchReport(@Nullable BranchId own, BranchList list, boolean locked) {
     private static final String LOCKED_SUFFIX = ".l";
 
     /** Returns the header of a successful response; {@code refusal} is the reason why the call cannot commit, if any. */
-    BranchesHeader ofSuccess(@Nullable String refusal) {
+    BranchesHeader ofSuccess(@Nullable String refusal, boolean leavesOut) {
         List<Entry> entries = list.entries();
         if (refusal != null && own != null) {
             entries.removeIf(entry -> entry.branch().equals(own));
             // Only this entry carries the cause, because the header size is limited.
             entries.add(0, Entry.refused(own, list.self(), refusal));
-        } else if (list.hasUnlisted() && entries.stream().allMatch(entry -> entry.vote() == Vote.READ_ONLY)) {
+        } else if (leavesOut
+                || (list.hasUnlisted() && entries.stream().allMatch(entry -> entry.vote() == Vote.READ_ONLY))) {
             noteLeftOut(entries);
         }
         return header(entries);
@@ -49,7 +50,9 @@ record BranchReport(@Nullable BranchId own, BranchList list, boolean locked) {
         return new BranchesHeader(entries);
     }
 
-    /** Without the notice, an initiator that knows no branch would request no decision, and the locks would wait for the timeout. */
+    /** Without the notice, an initiator that knows no branch would request no decision, and the locks would wait for the timeout.
+     * One that commits would not log its branch list for a restore.
+     */
     private void noteLeftOut(List<Entry> entries) {
         unusedId(LEFT_OUT_SUFFIX).ifPresent(id -> entries.add(Entry.leftOut(id, list.self())));
     }

@@ -103,6 +103,7 @@ final class Initiator {
         }
         Conclusion conclusion = scope.branches().conclusion();
         scope.endStays(conclusion instanceof Conclusion.Abort ? HeldEnlistment.End.ABORTED : HeldEnlistment.End.KEPT);
+        LeftOutLog.write(scope, conclusion);
         abortMisplaced(scope);
         carryOut(scope, scope.hasLocked() ? CompletionPlan.ofLockHolder(conclusion) : CompletionPlan.of(conclusion));
     }

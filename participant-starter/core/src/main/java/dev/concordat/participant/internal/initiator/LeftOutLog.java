@@ -1,0 +1,42 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.participant.internal.branch.Conclusion;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.BranchRequest;
+import dev.concordat.protocol.Vote;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/**
+ * Logs the branch list of a commit that leaves branches out. If a restore of the coordinators loses the decision, this is the only
+ * record of which prepared branches must not be committed. The {@code lost} command parses the line, so its format is fixed.
+ */
+final class LeftOutLog {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeftOutLog.class);
+
+    private LeftOutLog() {}
+
+    /** Must precede the commit request, because the process may die after it. */
+    static void write(BranchScope scope, Conclusion conclusion) {
+        if (conclusion instanceof Conclusion.Abort || !scope.branches().leavesOut()) {
+            return;
+        }
+        List<String> listed = conclusion instanceof Conclusion.Commit commit
+                ? commit.branches().stream()
+                        .filter(branch -> !Vote.READ_ONLY.wireName().equals(branch.vote()))
+                        .map(BranchRequest::branch)
+                        .toList()
+                : List.of();
+        List<String> known = scope.branches().leftOut();
+        // A callee's notice alone need not mean a failure: it also sends one if it has only taken a lock.
+        LOG.atLevel(known.isEmpty() ? Level.INFO : Level.WARN)
+                .log(
+                        "Unlisted branches are left out of the commit, transaction={}, listed={}, leftOut={}",
+                        scope.transaction(),
+                        listed,
+                        known);
+    }
+}
