@@ -1,6 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.BranchResource;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.jdbc.datasource.RegisteredDatabases;
@@ -16,6 +17,7 @@ import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.resource.ScopeEnlister;
+import dev.concordat.participant.internal.resource.StoredKeys;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.OutcomeListener;
 import dev.concordat.participant.spi.ParticipantResource;
@@ -38,7 +40,10 @@ class ResourceConfiguration {
     @Bean
     @SuppressWarnings("deprecation")
     ResourceRegistry concordatResourceRegistry(
-            ListableBeanFactory beans, ObjectProvider<Databases> jdbc, ObjectProvider<BranchResource> own) {
+            ListableBeanFactory beans,
+            ObjectProvider<Databases> jdbc,
+            ObjectProvider<BranchResource> own,
+            ObjectProvider<Clusters> clusters) {
         DefaultResource databases = Optional.<OrderHandler>ofNullable(jdbc.getIfAvailable())
                 .or(() -> own.stream()
                         .filter(bean -> !(bean instanceof BranchResourceView))
@@ -47,7 +52,9 @@ class ResourceConfiguration {
                 .map(OrderHandlerResource::new)
                 .orElse(null);
         return new ResourceRegistry(
-                databases, () -> beans.getBeansOfType(ParticipantResource.class).values());
+                databases,
+                () -> beans.getBeansOfType(ParticipantResource.class).values(),
+                new StoredKeys(SingletonSupplier.of(clusters::getObject)::obtain));
     }
 
     /** Creates lazy resource beans too, because their prepared branches must be finished even if they are never used. */

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
  * Identifies a branch across all global transactions. A resource must store the whole key, for example as its {@link #toString()}:
  * recovery sends the inquiry about a branch to the cluster that its key names.
  *
- * @param cluster the coordinator cluster that decides the transaction; null for this service's default cluster
+ * @param cluster the coordinator cluster that decides the transaction; null for this service's default cluster. The key of a custom
+ *     resource names a default cluster too, unless that has the standard id {@code concordat}
  */
 public record BranchKey(
         TransactionId transaction,
@@ -49,7 +50,7 @@ public record BranchKey(
                 at < 0 ? null : text.substring(at + 1));
     }
 
-    /** Returns {@code transaction/branch}, followed by {@code @cluster} unless that is the default: at most 123 characters. */
+    /** Returns {@code transaction/branch}, followed by {@code @cluster} if the key names one: at most 123 characters. */
     @Override
     public String toString() {
         return transaction + "/" + branch + (cluster == null ? "" : "@" + cluster);

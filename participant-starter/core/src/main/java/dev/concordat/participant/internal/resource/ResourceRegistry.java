@@ -18,6 +18,8 @@ public final class ResourceRegistry {
 
     private final DefaultResource defaultResource;
     private final Supplier<Collection<ParticipantResource>> beans;
+    private final StoredKeys keys;
+    private final Map<String, ParticipantResource> declared = new ConcurrentHashMap<>();
     private final Map<String, ParticipantResource> named = new ConcurrentHashMap<>();
 
     /**
@@ -27,7 +29,10 @@ public final class ResourceRegistry {
      * @param beans returns the resource beans, which may not exist yet because they depend on this registry
      */
     public ResourceRegistry(
-            @Nullable DefaultResource defaultResource, Supplier<Collection<ParticipantResource>> beans) {
+            @Nullable DefaultResource defaultResource,
+            Supplier<Collection<ParticipantResource>> beans,
+            StoredKeys keys) {
+        this.keys = keys;
         this.defaultResource = defaultResource == null ? new AbsentDatabase() : defaultResource;
         this.beans = beans;
     }
@@ -45,7 +50,7 @@ public final class ResourceRegistry {
                     "The ParticipantResource " + resource.getClass().getName() + " is named '" + name + "'.",
                     "Return 3 to 8 lowercase ASCII letters and digits from name(), beginning with a letter.");
         }
-        ParticipantResource other = named.putIfAbsent(name, resource);
+        ParticipantResource other = declared.putIfAbsent(name, resource);
         if (other != null && !other.equals(resource)) {
             throw new InvalidSettingException(
                     "Two resources are named '" + name + "': "
@@ -53,6 +58,7 @@ public final class ResourceRegistry {
                             + resource.getClass().getName() + ".",
                     "Give each ParticipantResource its own name, because the name routes the outcomes of its branches.");
         }
+        named.putIfAbsent(name, StoredKeys.appliesTo(resource) ? new KeyedResource(resource, keys) : resource);
     }
 
     /** Whether there is a resource of this name. A branch may begin before all beans have been created. */

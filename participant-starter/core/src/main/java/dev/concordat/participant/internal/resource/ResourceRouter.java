@@ -81,9 +81,11 @@ public final class ResourceRouter implements OrderHandler {
     }
 
     private void notifyListeners(BranchKey branch, boolean committed) {
+        BranchKey key =
+                resources.of(branch).orElse(null) instanceof KeyedResource keyed ? keyed.stored(branch) : branch;
         for (OutcomeListener listener : listeners.get()) {
             try {
-                listener.onOutcome(branch, committed);
+                listener.onOutcome(key, committed);
             } catch (RuntimeException e) {
                 LOG.warn(
                         "An outcome listener failed, transaction={}, branch={}",

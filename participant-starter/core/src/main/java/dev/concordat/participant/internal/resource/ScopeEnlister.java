@@ -48,7 +48,8 @@ public final class ScopeEnlister implements Enlister {
             throw refused;
         }
         BranchId branch = scope.branches().openLocalIn(ResourceTag.of(resource.name()));
-        return Optional.of(new ScopeEnlistment(scope, branch, LocalWorks.of(operation)));
+        return Optional.of(
+                new ScopeEnlistment(scope, branch, LocalWorks.of(operation), StoredKeys.appliesTo(resource)));
     }
 
     private void admit(BranchScope scope, ParticipantResource resource) {

@@ -15,9 +15,11 @@ final class ScopeEnlistment implements Enlistment {
     private final BranchScope scope;
     private final BranchId branch;
     private final LocalWork work;
+    private final boolean storesKeys;
     private boolean ended;
 
-    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work) {
+    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work, boolean storesKeys) {
+        this.storesKeys = storesKeys;
         this.scope = scope;
         this.branch = branch;
         this.work = work;
@@ -25,12 +27,16 @@ final class ScopeEnlistment implements Enlistment {
 
     @Override
     public BranchKey branch() {
-        return scope.key(branch);
+        return key(branch);
+    }
+
+    private BranchKey key(BranchId id) {
+        return storesKeys ? StoredKeys.stored(scope.key(id), scope.cluster().id()) : scope.key(id);
     }
 
     @Override
     public Optional<BranchKey> call() {
-        return scope.branches().own().map(scope::key);
+        return scope.branches().own().map(this::key);
     }
 
     @Override
