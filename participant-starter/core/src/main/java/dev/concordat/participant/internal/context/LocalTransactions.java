@@ -121,6 +121,16 @@ public final class LocalTransactions implements TransactionExecutionListener {
             return ending;
         }
 
+        /** Returns Spring's status of this transaction. */
+        public TransactionExecution execution() {
+            return execution;
+        }
+
+        /** Whether it began inside that global transaction. */
+        public boolean beganIn(BranchScope global) {
+            return global.equals(scope);
+        }
+
         /** Adds a write to the end of this transaction. */
         public void writeLast(LastWrite write) {
             lastWrites.add(write);
