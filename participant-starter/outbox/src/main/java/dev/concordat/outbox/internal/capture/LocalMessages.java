@@ -2,83 +2,76 @@ package dev.concordat.outbox.internal.capture;
 
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.internal.context.LocalTransactions;
-import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
 import dev.concordat.participant.spi.Enlistment;
 import java.sql.Connection;
-import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.springframework.jdbc.UncategorizedSQLException;
-import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
  * The messages of one local transaction. They are inserted last, so that their ids follow the commit order of any two
- * transactions that lock a common row.
+ * transactions that lock a common row. A transaction without a writable connection passes them on after its commit.
  */
 final class LocalMessages implements TransactionSynchronization, LocalTransactions.LastWrite {
 
     private final HeldBranches held;
-    private final boolean isTccTry;
+    private final SendingTransaction transaction;
+    private final Consumer<List<Message>> afterCommit;
     private final List<Message> messages = new ArrayList<>();
+    private final Set<String> withdrawn = new HashSet<>();
     private final IdentityHashMap<Object, Integer> savepoints = new IdentityHashMap<>();
 
     private @Nullable Enlistment enlistment;
+    private boolean written;
+    private boolean committed;
 
-    private LocalMessages(HeldBranches held, boolean isTccTry) {
-
+    private LocalMessages(HeldBranches held, SendingTransaction transaction, Consumer<List<Message>> afterCommit) {
         this.held = held;
-        this.isTccTry = isTccTry;
+        this.transaction = transaction;
+        this.afterCommit = afterCommit;
     }
 
-    /** Returns the messages of the thread's local transaction; null if there is none that can store them. */
-    static @Nullable LocalMessages current(HeldBranches held) {
-        LocalTransactions.Begun local = LocalTransactions.innermost().orElse(null);
-        if (local == null
-                || local.isEnding()
-                || !TransactionSynchronizationManager.isSynchronizationActive()
-                || !TransactionSynchronizationManager.isActualTransactionActive()
-                || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
-            return null;
-        }
-        for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
-            if (registered instanceof LocalMessages known) {
-                return known;
+    /** Returns the messages of a transaction; {@code afterCommit} stores them if it has no connection. */
+    static LocalMessages of(SendingTransaction transaction, HeldBranches held, Consumer<List<Message>> afterCommit) {
+        LocalMessages created = new LocalMessages(held, transaction, afterCommit);
+        if (TransactionSynchronizationManager.isSynchronizationActive()) {
+            for (TransactionSynchronization registered : TransactionSynchronizationManager.getSynchronizations()) {
+                if (registered instanceof LocalMessages known && !known.written) {
+                    return known;
+                }
             }
+            TransactionSynchronizationManager.registerSynchronization(created);
         }
-        if (connection() == null) {
-            return null;
+        if (transaction.begun() != null) {
+            transaction.begun().writeLast(created);
         }
-        LocalMessages created = new LocalMessages(held, local.isTccTry());
-        TransactionSynchronizationManager.registerSynchronization(created);
-        local.writeLast(created);
         return created;
-    }
-
-    private static @Nullable Connection connection() {
-        for (Object resource :
-                TransactionSynchronizationManager.getResourceMap().values()) {
-            if (resource instanceof ConnectionHolder holder && participates(holder.getConnection())) {
-                return holder.getConnection();
-            }
-        }
-        return null;
-    }
-
-    private static boolean participates(Connection connection) {
-        try {
-            return !connection.getAutoCommit() && EnlistingDataSource.enlists(connection);
-        } catch (SQLException e) {
-            throw new UncategorizedSQLException("Finding the local transaction for a message", null, e);
-        }
     }
 
     void add(Message message) {
         messages.add(message);
+    }
+
+    /** Drops a message; false if it has been stored for good. */
+    boolean withdraw(Message message) {
+        if (committed) {
+            return !messages.contains(message);
+        }
+        withdrawn.add(message.id());
+        return true;
+    }
+
+    private List<Message> remaining() {
+        return messages.stream()
+                .filter(message -> !withdrawn.contains(message.id()))
+                .toList();
     }
 
     @Override
@@ -97,29 +90,39 @@ final class LocalMessages implements TransactionSynchronization, LocalTransactio
     @Override
     public void suspend() {}
 
-    /** Matters for an inner transaction of a manager that is not a bean, whose messages the outer transaction writes. */
+    /** The only report of its end that a transaction gives if its manager is not a bean. */
     @Override
     public void afterCompletion(int status) {
         if (status != STATUS_COMMITTED) {
             messages.clear();
+        } else if (transaction.begun() == null) {
+            completed(true);
         }
     }
 
     /** A TCC try commits before the outcome is known, so its messages are held by a branch of their own. */
     @Override
     public void write() {
-        if (!messages.isEmpty()) {
-            enlistment = isTccTry ? held.enlist() : null;
-            held.stores()
-                    .insert(
-                            Objects.requireNonNull(connection(), "the local transaction has no connection"),
-                            messages,
-                            enlistment);
+        Connection connection = transaction.connection();
+        written = true;
+        List<Message> remaining = remaining();
+        if (connection == null || remaining.isEmpty()) {
+            return;
+        }
+        if (transaction.isTccTry()) {
+            enlistment = held.enlist();
+            held.rows().get().hold(connection, remaining, enlistment);
+        } else {
+            held.stores().insert(connection, remaining, null, Duration.ZERO);
         }
     }
 
     @Override
     public void completed(boolean committed) {
+        this.committed = committed;
+        if (committed && transaction.connection() == null && !messages.isEmpty()) {
+            afterCommit.accept(remaining());
+        }
         if (enlistment != null) {
             try (Enlistment branch = enlistment) {
                 if (committed) {

@@ -9,9 +9,11 @@ import io.micrometer.observation.ObservationRegistry;
 import io.micrometer.observation.transport.SenderContext;
 import java.util.Collections;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the messages that the application sends inside a global transaction. They join the current local transaction.
@@ -66,24 +68,58 @@ public final class Outbox {
     /** Adds a message to the current global transaction. */
     public void send(Encoder encoder) {
         BranchScope scope = BranchScope.current().orElseThrow();
+        Message message = encode(scope, encoder);
+        LocalMessages local = local(scope);
+        if (local != null) {
+            local.add(message);
+        } else {
+            of(scope).store(message, scope, held.get());
+        }
+    }
+
+    /** Begins tracking a transaction that the application runs on a broker's client. */
+    public BrokerTransaction beginBrokerTransaction() {
+        return new BrokerTransaction(this, BranchScope.current().orElse(null));
+    }
+
+    Message encode(BranchScope scope, Encoder encoder) {
         if (scope.isReadOnly()) {
             throw scope.rejectWrite("it tried to send a message", null);
         }
-        ScopeMessages ofScope = scopes.computeIfAbsent(scope, key -> new ScopeMessages());
+
         String id = scope.transaction() + ":"
-                + scope.branches().own().map(BranchId::value).orElse("0") + ":" + ofScope.nextNumber();
+                + scope.branches().own().map(BranchId::value).orElse("0") + ":"
+                + of(scope).nextNumber();
         Message message = encoder.encode(id, traceHeaders());
         if (message.size() > maxBytes) {
             throw refusal("the message to '" + message.destination() + "' has " + message.size()
                     + " bytes with its headers, and" + " concordat.outbox.max-message-size allows " + maxBytes
                     + ". Send a reference to the data, or raise the limit");
         }
-        LocalMessages local = LocalMessages.current(held.get());
-        if (local != null) {
-            local.add(message);
-        } else {
-            ofScope.store(message, scope, held.get());
-        }
+        return message;
+    }
+
+    /** Returns the messages of the thread's local transaction; null if there is none. */
+    @Nullable
+    LocalMessages local(BranchScope scope) {
+        SendingTransaction transaction = SendingTransaction.current(scope);
+        return transaction == null
+                ? null
+                : LocalMessages.of(transaction, held.get(), messages -> {
+                    if (transaction.isIndependent()) {
+                        held.get().defaultStore().insert(messages);
+                    } else {
+                        hold(scope, messages);
+                    }
+                });
+    }
+
+    void hold(BranchScope scope, List<Message> messages) {
+        of(scope).storeAll(messages, scope, held.get());
+    }
+
+    private ScopeMessages of(BranchScope scope) {
+        return scopes.computeIfAbsent(scope, key -> new ScopeMessages());
     }
 
     /** Returns the headers that continue the current trace, which the relay's thread does not have. */

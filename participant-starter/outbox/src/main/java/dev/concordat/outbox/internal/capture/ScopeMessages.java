@@ -6,8 +6,8 @@ import dev.concordat.outbox.internal.store.OutboxStore;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.spi.Enlistment;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.springframework.dao.DuplicateKeyException;
 
 /** Numbers the messages of one initiator or request, and stores those sent outside local transactions. Thread-safe. */
 final class ScopeMessages {
@@ -30,27 +30,42 @@ final class ScopeMessages {
             throw Outbox.refusal("it has ended, so the message to '" + message.destination() + "' is not sent");
         }
         try {
-            store.insertHeld(message, branch, scope.timeLeft());
+            if (!held.rows().get().hold(store, message, branch, scope.timeLeft())) {
+                throw Outbox.refusal(
+                        "its branch has ended, so the message to '" + message.destination() + "' is not sent");
+            }
         } catch (RuntimeException e) {
             // The branch has voted, and the message may or may not be in it.
-            scope.branches()
-                    .setRollbackOnly(
-                            "branch-refused", "a message could not be stored in the outbox: " + Receipts.describe(e));
+            abort(scope, e);
             throw e;
         }
     }
 
+    /** Stores messages whose sends have already returned, so that a failure must abort the transaction. */
+    void storeAll(List<Message> messages, BranchScope scope, HeldBranches held) {
+        BranchScope.Binding binding = scope.bind();
+        try {
+            messages.forEach(message -> store(message, scope, held));
+        } catch (RuntimeException e) {
+            abort(scope, e);
+            throw e;
+        } finally {
+            binding.close();
+        }
+    }
+
+    private static void abort(BranchScope scope, RuntimeException cause) {
+        scope.branches()
+                .setRollbackOnly(
+                        "branch-refused", "a message could not be stored in the outbox: " + Receipts.describe(cause));
+    }
+
     private void begin(Message message, HeldBranches held) {
-        OutboxStore first = held.stores().all().stream()
-                .findFirst()
-                .orElseThrow(() -> Outbox.refusal(
-                        "the outbox has no database for the message. It needs a DataSource that participates"));
+        OutboxStore first = held.defaultStore();
         try (Enlistment enlistment = held.enlist()) {
-            try {
-                first.insertHeld(message, enlistment.branch(), enlistment.timeLeft());
-            } catch (DuplicateKeyException e) {
+            if (!held.rows().get().hold(first, message, enlistment.branch(), enlistment.timeLeft())) {
                 enlistment.rolledBack();
-                throw Outbox.refusal("this call is a duplicate of one whose messages are already stored");
+                throw Outbox.refusal("this call is late, or a duplicate of one whose messages are already stored");
             }
             enlistment.prepared();
             store = first;

@@ -1,83 +1,140 @@
 package dev.concordat.outbox.internal.store;
 
+import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
+import java.sql.Connection;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.dao.DataAccessException;
 
 /**
  * The resource for messages that cannot be part of a prepared transaction: those of a TCC try, and those sent without a local
- * transaction. Their rows commit immediately but name a branch, whose commit releases them and whose abort deletes them.
- *
- * <p>It keeps no evidence or tombstones. Rows are deleted only after an abort, so a commit that finds none has run before, and
- * rows that arrive after an abort have no effect until recovery deletes them. Thread-safe.
+ * transaction. Their rows commit immediately but name a branch, whose commit releases them and whose abort deletes them. Both write
+ * a fence row as evidence. Rows that race with an abort have no effect until recovery deletes them. Thread-safe.
  */
 public final class HeldRows implements ParticipantResource {
 
     private static final Logger LOG = LoggerFactory.getLogger(HeldRows.class);
 
     private final OutboxStores stores;
+    private final Gid.Owner owner;
 
-    /** Creates the resource for all databases. */
-    public HeldRows(OutboxStores stores) {
-        this.stores = stores;
+    /** What a database has of a branch: messages that are still held, or else its outcome. */
+    private record Trace(
+            HeldStore store, List<Long> ids, @Nullable FenceKind outcome) {
+
+        FenceKind finish(BranchKey branch, FenceKind wanted) {
+            return outcome == null ? store.finish(branch, ids, wanted) : outcome;
+        }
     }
 
+    /** Creates the resource for all databases. */
+    public HeldRows(OutboxStores stores, Gid.Owner owner) {
+        this.stores = stores;
+        this.owner = owner;
+    }
+
+    /** Differs from that of {@link LegacyHeldRows}, so that an older instance leaves these branches to one that writes evidence. */
     @Override
     public String name() {
-        return "outbox";
+        return "outbox2";
+    }
+
+    /** Stores a message durably; false if the branch has ended or already has this message. */
+    public boolean hold(OutboxStore store, Message message, BranchKey branch, Duration timeout) {
+        return store.held(owner).insert(message, branch, timeout);
+    }
+
+    /** Inserts messages in the transaction of a TCC try, whose record rejects late and duplicate calls. */
+    public void hold(Connection connection, List<Message> messages, Enlistment enlistment) {
+        stores.insert(connection, messages, HeldStore.heldBy(owner, enlistment.branch()), enlistment.timeLeft());
     }
 
     @Override
     public VoteOutcome vote(BranchKey branch) {
-        return inDoubt().stream().anyMatch(held -> held.branch().equals(branch))
-                ? VoteOutcome.prepared()
-                : VoteOutcome.refused("the outbox holds no messages of this branch");
+        Trace trace = find(branch).orElse(null);
+        return (trace == null ? reject(branch) : trace.outcome()) == FenceKind.TOMBSTONE
+                ? VoteOutcome.refused("the outbox holds no messages of this branch")
+                : VoteOutcome.prepared();
     }
 
     @Override
     public CommitOutcome commit(BranchKey branch) {
-        finish(branch, true);
-        return CommitOutcome.done();
+        return commitIfKnown(branch)
+                .orElseGet(() -> CommitOutcome.hazard(
+                        "the outbox has neither the messages of this branch nor its fence row, so they may be lost"));
+    }
+
+    Optional<CommitOutcome> commitIfKnown(BranchKey branch) {
+        return find(branch)
+                .map(trace -> trace.finish(branch, FenceKind.WORK) == FenceKind.WORK
+                        ? CommitOutcome.done()
+                        : CommitOutcome.hazard("the messages of this branch were deleted by a rollback"));
     }
 
     @Override
     public RollbackOutcome rollback(BranchKey branch) {
-        finish(branch, false);
-        return RollbackOutcome.done();
+        FenceKind outcome = find(branch)
+                .map(trace -> trace.finish(branch, FenceKind.TOMBSTONE))
+                .orElseGet(() -> reject(branch));
+        return outcome == FenceKind.TOMBSTONE
+                ? RollbackOutcome.done()
+                : RollbackOutcome.retry("the messages of this branch were released; an operator must check it");
     }
 
-    /** A branch has its rows in one database, so another that is unreachable matters only until they are found. */
-    private void finish(BranchKey branch, boolean committed) {
+    /** Leaves a tombstone where a late message would be stored. */
+    private FenceKind reject(BranchKey branch) {
+        return stores.all().get(0).held(owner).finish(branch, List.of(), FenceKind.TOMBSTONE);
+    }
+
+    /**
+     * Reads the messages before the fence, so that a concurrent release is not missed. A branch has its rows in one database, so
+     * another that is unreachable matters only until they are found. A tombstone does not end the search: late rows may be elsewhere.
+     */
+    private Optional<Trace> find(BranchKey branch) {
         List<OutboxStore> all = stores.all();
         RuntimeException failure = all.isEmpty() ? new IllegalStateException("no database is available") : null;
-        for (OutboxStore store : all) {
+        Trace tombstone = null;
+        for (OutboxStore database : all) {
             try {
-                if (store.finishHeld(branch, committed)) {
-                    return;
+                HeldStore store = database.held(owner);
+                List<Long> ids = store.ids(branch);
+                Trace trace = new Trace(
+                        store, ids, ids.isEmpty() ? store.outcome(branch).orElse(null) : null);
+                if (!ids.isEmpty() || trace.outcome() == FenceKind.WORK) {
+                    return Optional.of(trace);
                 }
+                tombstone = trace.outcome() == null ? tombstone : trace;
             } catch (DataAccessException e) {
                 failure = e;
             }
         }
-        if (failure != null) {
+        if (failure != null && tombstone == null) {
             throw failure;
         }
+        return Optional.ofNullable(tombstone);
     }
 
+    /** Includes the branches of {@link LegacyHeldRows}. */
     @Override
     public List<PreparedBranch> inDoubt() {
         List<PreparedBranch> held = new ArrayList<>();
         for (OutboxStore store : stores.all()) {
             try {
-                held.addAll(store.held());
+                held.addAll(store.held(owner).branches());
             } catch (DataAccessException e) {
                 LOG.debug("Could not list the held messages of a database", e);
             }

@@ -2,13 +2,14 @@ package dev.concordat.outbox.internal.store;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The SQL of the outbox that differs between databases. */
 enum OutboxDialect {
     POSTGRESQL(
             "db/outbox/postgresql/R__concordat_outbox.sql",
             "select quote_ident(n.nspname) from pg_catalog.pg_class c join pg_catalog.pg_namespace n on n.oid = c.relnamespace"
-                    + " where c.oid = to_regclass('concordat_outbox')",
+                    + " where c.oid = to_regclass(?)",
             "now()",
             "now() + ? * interval '1 millisecond'",
             "extract(epoch from now() - min(created_at))",
@@ -19,7 +20,7 @@ enum OutboxDialect {
     MYSQL(
             "db/outbox/mysql/R__concordat_outbox.sql",
             "select concat('`', replace(table_schema, '`', '``'), '`') from information_schema.tables"
-                    + " where table_schema = database() and table_name = 'concordat_outbox'",
+                    + " where table_schema = database() and table_name = ?",
             "utc_timestamp(6)",
             "utc_timestamp(6) + interval ? * 1000 microsecond",
             "timestampdiff(microsecond, min(created_at), utc_timestamp(6)) / 1000000",
@@ -49,6 +50,19 @@ enum OutboxDialect {
         this.oldestSeconds = oldestSeconds;
         this.tryLock = tryLock;
         this.unlock = unlock;
+    }
+
+    /** Makes an insert keep an existing row, without the privilege to update. */
+    String ifAbsent(String insert) {
+        return this == POSTGRESQL ? insert + " on conflict do nothing" : insert.replaceFirst("insert", "insert ignore");
+    }
+
+    /** Makes the current transaction's commit wait for the disk. InnoDB has only a global setting, which the starter checks. */
+    void requireDurableCommit(JdbcTemplate jdbc) {
+        if (this == POSTGRESQL) {
+            jdbc.execute(
+                    "select set_config('synchronous_commit', 'on', true) where current_setting('synchronous_commit') = 'off'");
+        }
     }
 
     static OutboxDialect of(Connection connection) throws SQLException {

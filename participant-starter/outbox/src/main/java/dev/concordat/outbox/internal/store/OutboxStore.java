@@ -1,8 +1,8 @@
 package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
-import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowCallbackHandler;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Reaches the outbox of one database through the connections of phase two, which never join a transaction. Thread-safe. */
 public final class OutboxStore {
@@ -24,6 +25,7 @@ public final class OutboxStore {
     private final DataSource dataSource;
     private final String owner;
     private final boolean create;
+    private final SingletonSupplier<FenceTable> fence = SingletonSupplier.of(this::locateFence);
     private volatile @Nullable OutboxTable table;
 
     /**
@@ -52,6 +54,23 @@ public final class OutboxStore {
         return known;
     }
 
+    /** The name is qualified, because a connection that is shared with the application may have switched its schema. */
+    private FenceTable locateFence() {
+        return jdbc()
+                .query(
+                        table().dialect().findSchema,
+                        (row, number) -> new FenceTable(row.getString(1) + "." + FenceTable.NAME),
+                        FenceTable.NAME)
+                .stream()
+                .findFirst()
+                .orElseThrow(() ->
+                        new DataAccessResourceFailureException("The table " + FenceTable.NAME + " does not exist"));
+    }
+
+    JdbcTemplate jdbc() {
+        return new JdbcTemplate(dataSource);
+    }
+
     /** Runs the work and returns its result; empty if another instance is publishing this channel's messages. */
     public <T> Optional<T> exclusively(String channel, Function<RelayQueue, T> work) throws SQLException {
         OutboxTable found = table();
@@ -70,55 +89,37 @@ public final class OutboxStore {
         }
     }
 
-    /** Stores a message durably, to be published if the branch commits. */
-    public void insertHeld(Message message, BranchKey branch, Duration timeout) {
+    /** Returns the rows that branches of this participant hold. */
+    HeldStore held(Gid.Owner participant) {
+        return new HeldStore(dataSource, table(), fence.obtain(), participant);
+    }
+
+    /** Stores messages that wait for no outcome. */
+    public void insert(List<Message> messages) {
         OutboxTable found = table();
         try (Connection connection = dataSource.getConnection()) {
-            OutboxTable.insert(connection, found.name(), owner, List.of(message), branch, timeout);
+            OutboxTable.insert(connection, found.name(), owner, messages, null, Duration.ZERO);
         } catch (SQLException e) {
             throw new DataAccessResourceFailureException("Could not store a message in the outbox", e);
         }
     }
 
-    /** Releases or deletes the messages of a branch in their order, and returns whether there were any. */
-    boolean finishHeld(BranchKey branch, boolean committed) {
-        OutboxTable found = table();
-        JdbcTemplate jdbc = new JdbcTemplate(dataSource);
-        List<Long> ids = jdbc.query(
-                "select id from " + found.name() + " where held_by = ? and participant = ? order by id",
-                (row, number) -> row.getLong(1),
-                branch.toString(),
-                owner);
-        if (committed) {
-            jdbc.batchUpdate(
-                    "update " + found.name() + " set held_by = null where id = ?",
-                    ids.stream().map(id -> new Object[] {id}).toList());
-        } else {
-            found.delete(jdbc, ids);
-        }
-        return !ids.isEmpty();
-    }
-
-    List<PreparedBranch> held() {
-        OutboxTable found = table();
-        return new JdbcTemplate(dataSource)
-                .query(
-                        "select held_by, " + found.dialect().oldestSeconds + ", max(held_millis) from " + found.name()
-                                + " where held_by is not null and participant = ? group by held_by",
-                        (row, number) -> new PreparedBranch(
-                                BranchKey.parse(row.getString(1)),
-                                Duration.ofMillis((long) Math.max(0, row.getDouble(2) * 1_000)),
-                                Duration.ofMillis(row.getLong(3))),
-                        owner);
+    /** Measures the messages that wait for the outcome of their branch. */
+    public Backlog heldBacklog() {
+        return measure("held_by is not null");
     }
 
     /** Measures the backlog of all channels, including those that no bean serves any more. */
     public Backlog backlog() {
+        return measure("held_by is null");
+    }
+
+    private Backlog measure(String condition) {
         OutboxTable found = table();
         return new JdbcTemplate(dataSource)
                 .query(
                         "select count(*), count(last_error), " + found.dialect().oldestSeconds + " from " + found.name()
-                                + " where participant = ? and held_by is null",
+                                + " where participant = ? and " + condition,
                         (row, number) -> new Backlog(row.getLong(1), row.getLong(2), Math.max(0, row.getDouble(3))),
                         owner)
                 .get(0);

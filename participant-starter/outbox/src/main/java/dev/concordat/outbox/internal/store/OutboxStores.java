@@ -1,7 +1,7 @@
 package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
-import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.participant.branch.BranchKey;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
@@ -66,14 +66,8 @@ public final class OutboxStores {
         return names.size() == 1 ? names.iterator().next() : OutboxTable.NAME;
     }
 
-    /** Inserts messages in the connection's transaction; {@code held} names a branch whose commit they must await. */
-    public void insert(Connection connection, List<Message> messages, @Nullable Enlistment held) {
-        OutboxTable.insert(
-                connection,
-                locate(),
-                owner,
-                messages,
-                held == null ? null : held.branch(),
-                held == null ? Duration.ZERO : held.timeLeft());
+    /** Inserts messages in the connection's transaction; {@code heldBy} names a branch whose commit they must await. */
+    public void insert(Connection connection, List<Message> messages, @Nullable BranchKey heldBy, Duration timeout) {
+        OutboxTable.insert(connection, locate(), owner, messages, heldBy, timeout);
     }
 }

@@ -30,7 +30,7 @@ record OutboxTable(OutboxDialect dialect, String name, String owner) {
     static OutboxTable locate(Connection connection, String owner, boolean create) throws SQLException {
         OutboxDialect dialect = OutboxDialect.of(connection);
         JdbcTemplate jdbc = jdbc(connection);
-        List<String> schemas = jdbc.query(dialect.findSchema, (row, number) -> row.getString(1));
+        List<String> schemas = jdbc.query(dialect.findSchema, (row, number) -> row.getString(1), NAME);
         DataAccessException failure = null;
         // Checked first, because even a statement that creates nothing would wait for the locks of prepared branches.
         if (schemas.isEmpty() && create) {
@@ -40,7 +40,7 @@ record OutboxTable(OutboxDialect dialect, String name, String owner) {
                 // Another instance may have created the table at the same time.
                 failure = e;
             }
-            schemas = jdbc.query(dialect.findSchema, (row, number) -> row.getString(1));
+            schemas = jdbc.query(dialect.findSchema, (row, number) -> row.getString(1), NAME);
         }
         if (schemas.isEmpty()) {
             throw new IllegalStateException(

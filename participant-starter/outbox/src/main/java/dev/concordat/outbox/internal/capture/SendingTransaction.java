@@ -1,0 +1,79 @@
+package dev.concordat.outbox.internal.capture;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.jdbc.EnlistingDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The local transaction in which a message is sent.
+ *
+ * @param begun null if its manager is not a bean, so that only synchronizations report its end
+ * @param connection its own connection; null if it cannot store messages
+ */
+record SendingTransaction(
+        LocalTransactions.@Nullable Begun begun, @Nullable Connection connection) {
+
+    /** Returns the thread's innermost transaction; null if there is none whose rollback could still withhold a message. */
+    static @Nullable SendingTransaction current(BranchScope scope) {
+        boolean synchronizing = TransactionSynchronizationManager.isSynchronizationActive();
+        if (synchronizing && !TransactionSynchronizationManager.isActualTransactionActive()) {
+            return null;
+        }
+        LocalTransactions.Begun begun = LocalTransactions.innermost().orElse(null);
+        ConnectionHolder holder = begun == null ? null : holderOf(begun);
+        if (begun == null || (holder != null && isSuspended(holder))) {
+            return synchronizing ? new SendingTransaction(null, null) : null;
+        }
+        if (holder != null
+                && !begun.isEnding()
+                && !begun.execution().isReadOnly()
+                && participates(holder.getConnection())) {
+            return new SendingTransaction(begun, holder.getConnection());
+        }
+        // JPA's flush can send during a commit that then fails. Synchronization ends once the result is known.
+        return begun.beganIn(scope) && (synchronizing || !begun.isEnding())
+                ? new SendingTransaction(begun, null)
+                : null;
+    }
+
+    /** Other connections that are bound to the thread belong to outer transactions, which can end differently. */
+    private static @Nullable ConnectionHolder holderOf(LocalTransactions.Begun begun) {
+        return begun.execution() instanceof DefaultTransactionStatus status
+                        && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
+                        && jdbc.hasConnectionHolder()
+                ? jdbc.getConnectionHolder()
+                : null;
+    }
+
+    private static boolean isSuspended(ConnectionHolder holder) {
+        return !TransactionSynchronizationManager.getResourceMap().containsValue(holder);
+    }
+
+    private static boolean participates(Connection connection) {
+        try {
+            return !connection.getAutoCommit() && EnlistingDataSource.enlists(connection);
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Finding the local transaction for a message", null, e);
+        }
+    }
+
+    boolean isTccTry() {
+        return begun != null && begun.isTccTry();
+    }
+
+    /** Whether its work stays whatever the global outcome is. A read-only transaction has none. */
+    boolean isIndependent() {
+        return begun != null
+                && begun.isIndependent()
+                && !begun.isTccTry()
+                && !begun.execution().isReadOnly();
+    }
+}

@@ -1,0 +1,120 @@
+package dev.concordat.outbox.internal.store;
+
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.FenceKind;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.spi.PreparedBranch;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import javax.sql.DataSource;
+import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.dao.DuplicateKeyException;
+import org.springframework.jdbc.core.JdbcTemplate;
+
+/** The held messages of one database, and the fence rows that prove the outcomes of their branches. Thread-safe. */
+record HeldStore(DataSource dataSource, OutboxTable table, FenceTable fence, Gid.Owner owner) {
+
+    /** Returns the key that {@code held_by} stores. It always names the cluster, because the default can change. */
+    static BranchKey heldBy(Gid.Owner owner, BranchKey branch) {
+        return new BranchKey(branch.transaction(), branch.branch(), owner.clusterOf(branch));
+    }
+
+    /** Stores a message durably; false if the branch has ended or already has this message. */
+    boolean insert(Message message, BranchKey branch, Duration timeout) {
+        try {
+            return durably(connection -> {
+                if (outcome(OutboxTable.jdbc(connection), branch).isPresent()) {
+                    return false;
+                }
+                OutboxTable.insert(
+                        connection, table.name(), table.owner(), List.of(message), heldBy(owner, branch), timeout);
+                return true;
+            });
+        } catch (DuplicateKeyException duplicate) {
+            return false;
+        }
+    }
+
+    /** Returns the ids of a branch's messages. Older starters stored the key without the default cluster. */
+    List<Long> ids(BranchKey branch) {
+        return new JdbcTemplate(dataSource)
+                .query(
+                        "select id from " + table.name() + " where held_by in (?, ?) and participant = ? order by id",
+                        (row, number) -> row.getLong(1),
+                        heldBy(owner, branch).toString(),
+                        new BranchKey(branch.transaction(), branch.branch()).toString(),
+                        table.owner());
+    }
+
+    Optional<FenceKind> outcome(BranchKey branch) {
+        return outcome(new JdbcTemplate(dataSource), branch);
+    }
+
+    private Optional<FenceKind> outcome(JdbcTemplate jdbc, BranchKey branch) {
+        return jdbc
+                .query(
+                        fence.selectKind(owner, branch),
+                        (row, number) -> row.getString(1).equals("work") ? FenceKind.WORK : FenceKind.TOMBSTONE)
+                .stream()
+                .findFirst();
+    }
+
+    /** Records an outcome unless one exists, and atomically releases or deletes the messages. Returns the outcome that is stored. */
+    FenceKind finish(BranchKey branch, List<Long> ids, FenceKind wanted) {
+        return durably(connection -> {
+            JdbcTemplate jdbc = OutboxTable.jdbc(connection);
+            String insert =
+                    wanted == FenceKind.WORK ? fence.insertWork(owner, branch) : fence.insertTombstone(owner, branch);
+            FenceKind stored = jdbc.update(table.dialect().ifAbsent(insert)) == 1
+                    ? wanted
+                    : outcome(jdbc, branch).orElseThrow();
+            if (stored == FenceKind.WORK) {
+                jdbc.batchUpdate(
+                        "update " + table.name() + " set held_by = null where id = ?",
+                        ids.stream().map(id -> new Object[] {id}).toList());
+            } else {
+                table.delete(jdbc, ids);
+            }
+            return stored;
+        });
+    }
+
+    List<PreparedBranch> branches() {
+        return new JdbcTemplate(dataSource)
+                .query(
+                        "select held_by, " + table.dialect().oldestSeconds + ", max(held_millis) from " + table.name()
+                                + " where held_by is not null and participant = ? group by held_by",
+                        (row, number) -> new PreparedBranch(
+                                BranchKey.parse(row.getString(1)),
+                                Duration.ofMillis((long) Math.max(0, row.getDouble(2) * 1_000)),
+                                Duration.ofMillis(row.getLong(3))),
+                        table.owner());
+    }
+
+    /** Uses no transaction manager, because the thread may be completing one of the application's transactions. */
+    private <T> T durably(Function<Connection, T> work) {
+        try (Connection connection = dataSource.getConnection()) {
+            boolean autoCommit = connection.getAutoCommit();
+            connection.setAutoCommit(false);
+            try {
+                table.dialect().requireDurableCommit(OutboxTable.jdbc(connection));
+                T result = work.apply(connection);
+                connection.commit();
+                return result;
+            } finally {
+                if (!connection.isClosed()) {
+                    connection.rollback();
+                    connection.setAutoCommit(autoCommit);
+                }
+            }
+        } catch (SQLException e) {
+            throw new DataAccessResourceFailureException("Could not write held messages to the outbox", e);
+        }
+    }
+}

@@ -1,0 +1,191 @@
+package dev.concordat.outbox.internal.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import dev.concordat.outbox.internal.Message;
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.internal.resource.StoredKeys;
+import dev.concordat.participant.spi.CommitOutcome;
+import dev.concordat.participant.spi.Enlister;
+import dev.concordat.participant.spi.Enlistment;
+import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
+import dev.concordat.test.spi.ParticipantResourceContract;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.MySqlServer;
+import dev.concordat.verification.support.PostgresServer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
+import org.springframework.util.Assert;
+
+/** Runs the contract of resources against held messages, and tests their durability and the rows of older starters. */
+class HeldRowsIT {
+
+    private static final Gid.Owner OWNER = new Gid.Owner("concordat", new ParticipantName("shop"));
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    abstract static class Cases extends ParticipantResourceContract<ParticipantResource> {
+
+        final JdbcTemplate jdbc;
+        final OutboxStores stores;
+        final HeldRows rows;
+        final String id = UUID.randomUUID().toString();
+        private @Nullable Enlister enlister;
+
+        Cases(DataSource database) {
+            jdbc = new JdbcTemplate(database);
+            stores = new OutboxStores(() -> List.of(database), "shop", true);
+            rows = new HeldRows(stores, OWNER);
+        }
+
+        @Override
+        protected ParticipantResource instance(Enlister given) {
+            enlister = given;
+            Clusters clusters = new Clusters("concordat", () -> {
+                throw new AssertionError("no inquiry is needed");
+            });
+            ResourceRegistry registry = new ResourceRegistry(null, List::of, new StoredKeys(() -> clusters));
+            registry.add(new HeldRows(stores, OWNER));
+            return registry.of(key("1.0outbox2")).orElseThrow();
+        }
+
+        @Override
+        protected void work(ParticipantResource resource, String item) {
+            try (Enlistment enlistment =
+                    Objects.requireNonNull(enlister).enlist(resource, "send").orElseThrow()) {
+                Assert.state(rows.hold(stores.all().get(0), message(item), enlistment.branch(), TIMEOUT), "rejected");
+                enlistment.prepared();
+            }
+        }
+
+        @Override
+        protected int timesCommitted(String item) {
+            return jdbc.queryForList("select id from concordat_outbox where held_by is null and message_id = ?", item)
+                    .size();
+        }
+
+        @Test
+        void releasesTheRowsOfAnOlderStarterAndToleratesItsMissingEvidence() {
+            BranchKey stored = key("1.0outbox");
+            stores.all().get(0).insert(List.of(message(id)));
+            jdbc.update(
+                    "update concordat_outbox set held_by = ? where message_id = ?",
+                    stored.transaction() + "/1.0outbox",
+                    id);
+            LegacyHeldRows legacy = new LegacyHeldRows(rows);
+
+            assertThat(legacy.commit(new BranchKey(stored.transaction(), stored.branch(), "former-default")))
+                    .isEqualTo(CommitOutcome.done());
+            assertThat(timesCommitted(id)).isOne();
+            assertThat(legacy.commit(key("2.0outbox"))).isEqualTo(CommitOutcome.done());
+        }
+
+        @Test
+        void operatorRetriesAndDiscardsOnlyStuckMessages() {
+            stores.all().get(0).insert(List.of(message(id), message(id + "-behind")));
+            jdbc.update(
+                    "update concordat_outbox set last_error = 'no topic', retry_at = '2999-01-01' where message_id = ?",
+                    id);
+            StuckMessages stuck = new StuckMessages(stores);
+            StuckMessages.Filter orders = new StuckMessages.Filter(null, "orders");
+
+            assertThat(stuck.list(orders, 10))
+                    .extracting(StuckMessages.Stuck::id)
+                    .containsExactly(id);
+            assertThat(stuck.retry(new StuckMessages.Filter(id, null))).isOne();
+            assertThat(jdbc.queryForList("select id from concordat_outbox where retry_at < '2998-01-01'"))
+                    .hasSize(1);
+            assertThat(stuck.discard(new StuckMessages.Filter(null, "other"))).isZero();
+            assertThat(stuck.discard(orders)).isOne();
+            assertThat(timesCommitted(id)).isZero();
+            assertThat(timesCommitted(id + "-behind")).isOne();
+        }
+    }
+
+    @Nested
+    class Postgres extends Cases {
+
+        @AutoClose
+        private static final HikariDataSource DATABASE =
+                open(PostgresServer.shared().createDatabase(), "participant", "set synchronous_commit = off");
+
+        Postgres() {
+            super(DATABASE);
+        }
+
+        /** Whether a crash loses an asynchronous commit depends on timing, so the rows record the setting of their transaction. */
+        @Test
+        void messagesAndEvidenceCommitSynchronously() {
+            stores.locate();
+            for (String table : List.of("concordat_outbox", "concordat_fence")) {
+                jdbc.execute("alter table " + table + " add level text default current_setting('synchronous_commit')");
+            }
+            BranchKey branch = key("1.0outbox2");
+
+            rows.hold(stores.all().get(0), message(id), branch, TIMEOUT);
+            rows.commit(branch);
+
+            assertThat(jdbc.queryForObject("select level from concordat_outbox where message_id = ?", String.class, id))
+                    .isEqualTo("on");
+            assertThat(jdbc.queryForObject(
+                            "select level from concordat_fence where transaction_id = ?",
+                            String.class,
+                            branch.transaction().value()))
+                    .isEqualTo("on");
+            assertThat(jdbc.queryForObject("show synchronous_commit", String.class))
+                    .isEqualTo("off");
+        }
+    }
+
+    @Nested
+    @Tag("long")
+    class MariaDb extends Cases {
+
+        @AutoClose
+        private static final HikariDataSource DATABASE =
+                open(MySqlServer.shared().createDatabase(), "participant-mysql", null);
+
+        MariaDb() {
+            super(DATABASE);
+        }
+    }
+
+    private static HikariDataSource open(Database database, String fence, @Nullable String initSql) {
+        HikariDataSource pool = new HikariDataSource();
+        pool.setJdbcUrl(database.url());
+        pool.setUsername(database.user());
+        pool.setPassword(database.password());
+        pool.setMinimumIdle(0);
+        pool.setConnectionInitSql(initSql);
+        new ResourceDatabasePopulator(new ClassPathResource("db/" + fence + "/V1__concordat_fence.sql")).execute(pool);
+        return pool;
+    }
+
+    private static Message message(String id) {
+        return new Message(id, "kafka", "orders", null, 0, "{}", null);
+    }
+
+    private static BranchKey key(String branch) {
+        byte[] random = new byte[TransactionId.RANDOM_BYTES];
+        ThreadLocalRandom.current().nextBytes(random);
+        return new BranchKey(TransactionId.of(System.currentTimeMillis(), random), new BranchId(branch));
+    }
+}
