@@ -11,6 +11,7 @@ import dev.concordat.outbox.internal.relay.RelayHook;
 import dev.concordat.outbox.internal.relay.RelaySettings;
 import dev.concordat.outbox.internal.relay.Relays;
 import dev.concordat.outbox.internal.store.HeldRows;
+import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
@@ -81,8 +82,14 @@ class OutboxAutoConfiguration {
 
     @Bean
     @ConditionalOnBean(DataSourceRegistry.class)
-    HeldRows concordatOutboxHeldRows(OutboxStores stores) {
-        return new HeldRows(stores);
+    HeldRows concordatOutboxHeldRows(OutboxStores stores, Identity identity) {
+        return new HeldRows(stores, identity.owner());
+    }
+
+    @Bean
+    @ConditionalOnBean(DataSourceRegistry.class)
+    LegacyHeldRows concordatOutboxLegacyHeldRows(HeldRows rows) {
+        return new LegacyHeldRows(rows);
     }
 
     @Bean

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
@@ -103,5 +104,31 @@ class PostgresOutboxIT extends OutboxCases {
         }
 
         assertThat(delivered().stream().distinct()).containsExactlyElementsOf(committed);
+    }
+
+    @Test
+    @Tag("long")
+    void abortedKafkaTransactionWithholdsItsMessages(@Autowired ProducerFactory<String, String> factory) {
+        KafkaTemplate<String, String> transactional =
+                new KafkaTemplate<>(factory, Map.of("transactional.id", "withheld-"));
+        Runnable send = () -> transactional.send(topic, "aborted").join();
+        Consumer<Runnable> aborting = body -> assertThatThrownBy(() -> transactional.executeInTransaction(template -> {
+                    body.run();
+                    throw new IllegalStateException("planned");
+                }))
+                .hasMessage("planned");
+        Runnable retrying = () -> {
+            aborting.accept(send);
+            transactional.executeInTransaction(
+                    template -> template.send(topic, "committed").join());
+        };
+
+        work.global(retrying);
+        work.both(retrying);
+        assertThatThrownBy(() -> work.global(() -> aborting.accept(() -> work.local(send))))
+                .isInstanceOf(GlobalTransactionAbortedException.class);
+        transactional.destroy();
+
+        assertThat(delivered()).containsExactly("committed", "committed");
     }
 }

@@ -1,10 +1,14 @@
 package dev.concordat.outbox.internal.kafka;
 
+import dev.concordat.outbox.internal.capture.BrokerTransaction;
 import dev.concordat.outbox.internal.capture.Outbox;
 import java.lang.reflect.Proxy;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -42,10 +46,12 @@ final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V> {
     public Producer<K, V> apply(Producer<K, V> producer) {
         SingletonSupplier<RecordEncoder<K, V>> encoder =
                 SingletonSupplier.of(() -> new RecordEncoder<>(producer, factory.getConfigurationProperties()));
+        AtomicReference<@Nullable BrokerTransaction> transaction = new AtomicReference<>();
         return (Producer<K, V>) Proxy.newProxyInstance(
                 Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, (self, method, arguments) -> {
                     if (method.getName().equals("send") && Outbox.applies()) {
                         return store(
+                                transaction.get(),
                                 encoder.obtain(),
                                 (ProducerRecord<K, V>) arguments[0],
                                 arguments.length > 1 ? (Callback) arguments[1] : null);
@@ -53,17 +59,30 @@ final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V> {
                     if (ReflectionUtils.isEqualsMethod(method)) {
                         return self == arguments[0];
                     }
-                    return AopUtils.invokeJoinpointUsingReflection(producer, method, arguments);
+                    if (method.getName().equals("abortTransaction")) {
+                        Optional.ofNullable(transaction.getAndSet(null)).ifPresent(BrokerTransaction::rollback);
+                    }
+                    Object result = AopUtils.invokeJoinpointUsingReflection(producer, method, arguments);
+                    if (method.getName().equals("beginTransaction")) {
+                        transaction.set(outbox.beginBrokerTransaction());
+                    } else if (method.getName().equals("commitTransaction")) {
+                        Optional.ofNullable(transaction.getAndSet(null)).ifPresent(BrokerTransaction::commit);
+                    }
+                    return result;
                 });
     }
 
     /** Completes the send immediately and without an offset, so that a caller that waits for it does not block. */
     private Future<RecordMetadata> store(
-            RecordEncoder<K, V> encoder, ProducerRecord<K, V> record, @Nullable Callback callback) {
+            @Nullable BrokerTransaction transaction,
+            RecordEncoder<K, V> encoder,
+            ProducerRecord<K, V> record,
+            @Nullable Callback callback) {
         if (record.headers().lastHeader(KafkaHeaders.REPLY_TOPIC) != null && isRequestReply()) {
             throw Outbox.unsupported("sendAndReceive");
         }
-        outbox.send((id, headers) -> encoder.encode(record, channel, id, headers));
+        Consumer<Outbox.Encoder> target = transaction == null ? outbox::send : transaction::send;
+        target.accept((id, headers) -> encoder.encode(record, channel, id, headers));
         RecordMetadata metadata = new RecordMetadata(
                 new TopicPartition(
                         record.topic(),

@@ -23,8 +23,10 @@ public final class OutboxMetrics implements MeterBinder {
 
     private final Supplier<OutboxStores> stores;
     private final Supplier<Relays> relays;
-    private @Nullable List<OutboxStore.Backlog> backlogs;
+    private @Nullable List<Reading> readings;
     private long measuredAt = System.nanoTime() - FRESH_NANOS;
+
+    private record Reading(OutboxStore.Backlog committed, OutboxStore.Backlog held) {}
 
     /** Creates the meters. The suppliers break the cycle through the DataSource, whose pool has meters too. */
     public OutboxMetrics(Supplier<OutboxStores> stores, Supplier<Relays> relays) {
@@ -34,15 +36,30 @@ public final class OutboxMetrics implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        Gauge.builder("concordat.outbox.backlog", () -> measure(OutboxStore.Backlog::messages, Double::sum))
+        Gauge.builder(
+                        "concordat.outbox.backlog",
+                        () -> measure(read -> read.committed().messages(), Double::sum))
                 .description("Committed messages that have not been published")
                 .register(registry);
-        Gauge.builder("concordat.outbox.backlog.age", () -> measure(OutboxStore.Backlog::oldestSeconds, Math::max))
+        Gauge.builder(
+                        "concordat.outbox.backlog.age",
+                        () -> measure(read -> read.committed().oldestSeconds(), Math::max))
                 .description("Time since the oldest committed and unpublished message was stored")
                 .baseUnit("seconds")
                 .register(registry);
-        Gauge.builder("concordat.outbox.failing", () -> measure(OutboxStore.Backlog::failing, Double::sum))
+        Gauge.builder(
+                        "concordat.outbox.failing",
+                        () -> measure(read -> read.committed().failing(), Double::sum))
                 .description("Messages whose last attempt failed, each of which holds up its key")
+                .register(registry);
+        Gauge.builder("concordat.outbox.held", () -> measure(read -> read.held().messages(), Double::sum))
+                .description("Held messages, which wait for the outcome of their transaction")
+                .register(registry);
+        Gauge.builder(
+                        "concordat.outbox.held.age",
+                        () -> measure(read -> read.held().oldestSeconds(), Math::max))
+                .description("Time since the oldest held message was stored")
+                .baseUnit("seconds")
                 .register(registry);
         FunctionCounter.builder("concordat.outbox.published", this, self ->
                         (double) self.relays.get().published())
@@ -51,20 +68,22 @@ public final class OutboxMetrics implements MeterBinder {
     }
 
     /** Returns NaN while a database is unreachable. */
-    private synchronized double measure(ToDoubleFunction<OutboxStore.Backlog> figure, DoubleBinaryOperator combine) {
+    private synchronized double measure(ToDoubleFunction<Reading> figure, DoubleBinaryOperator combine) {
         if (System.nanoTime() - measuredAt >= FRESH_NANOS) {
             try {
-                backlogs = relays.get().isRunning()
-                        ? stores.get().all().stream().map(OutboxStore::backlog).toList()
+                readings = relays.get().isRunning()
+                        ? stores.get().all().stream()
+                                .map(store -> new Reading(store.backlog(), store.heldBacklog()))
+                                .toList()
                         : null;
             } catch (RuntimeException e) {
                 LOG.debug("Could not measure the outbox", e);
-                backlogs = null;
+                readings = null;
             }
             measuredAt = System.nanoTime();
         }
-        return backlogs == null
+        return readings == null
                 ? Double.NaN
-                : backlogs.stream().mapToDouble(figure).reduce(0, combine);
+                : readings.stream().mapToDouble(figure).reduce(0, combine);
     }
 }
