@@ -5,6 +5,7 @@ import dev.concordat.protocol.internal.json.Json;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +20,14 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.boot.ssl.SslBundle;
 
 /** Keeps the entry as an ephemeral node below {@code /services}, in the format of Spring Cloud Zookeeper. */
 public final class ZooKeeperRegistrar implements Registrar {
 
+    private static final Logger LOG = LoggerFactory.getLogger(ZooKeeperRegistrar.class);
     private static final String ROOT = "/services";
     private static final String PAYLOAD = "org.springframework.cloud.zookeeper.discovery.ZookeeperInstance";
     private static final int ANY_VERSION = -1;
@@ -69,6 +73,9 @@ public final class ZooKeeperRegistrar implements Registrar {
         }
         createParent(zooKeeper, ROOT, ZooDefs.Ids.OPEN_ACL_UNSAFE);
         createParent(zooKeeper, ROOT + "/" + service, acl());
+        if (digest != null) {
+            restrict(zooKeeper, ROOT + "/" + service);
+        }
         Op create = Op.create(path, document(entry), acl(), CreateMode.EPHEMERAL);
         // A node of an earlier session would disappear when that session expires.
         zooKeeper.multi(stored == null ? List.of(create) : List.of(Op.delete(path, ANY_VERSION), create));
@@ -82,6 +89,26 @@ public final class ZooKeeperRegistrar implements Registrar {
             }
         } catch (KeeperException.NodeExistsException concurrently) {
             // Another node created it.
+        }
+    }
+
+    /** Revokes anonymous writes from a parent that was created before the user was set. Grants to others stay. */
+    private void restrict(ZooKeeper zooKeeper, String path) throws KeeperException, InterruptedException {
+        try {
+            Stat stat = new Stat();
+            List<ACL> grants = new ArrayList<>(zooKeeper.getACL(path, stat));
+            if (grants.removeIf(grant ->
+                    grant.getId().equals(ZooDefs.Ids.ANYONE_ID_UNSAFE) && grant.getPerms() != ZooDefs.Perms.READ)) {
+                grants.addAll(acl());
+                zooKeeper.setACL(path, grants, stat.getAversion());
+                LOG.info("Revoked anonymous writes in ZooKeeper, path={}", path);
+            }
+        } catch (KeeperException.BadVersionException concurrently) {
+            // Another node restricted it.
+        } catch (KeeperException.NoAuthException denied) {
+            LOG.warn(
+                    "Anonymous clients may be able to add entries in ZooKeeper, and this user cannot change that. Restrict the ACL, path={}",
+                    path);
         }
     }
 

@@ -114,16 +114,37 @@ public final class Etcd {
         String known = token;
         if (known != null) {
             try {
-                return post(path, Map.of("Authorization", known), body);
+                return post(path, headers(known), body);
             } catch (RegistryHttp.RejectedException rejected) {
                 // Tokens expire and do not survive a restart, and the status that reports this differs by version.
                 token = null;
             }
         }
-        String fresh =
-                post("auth/authenticate", Map.of(), credentials).path("token").asString("");
+        String fresh = authenticate();
         token = fresh;
-        return post(path, Map.of("Authorization", fresh), body);
+        return post(path, headers(fresh), body);
+    }
+
+    /** Returns an empty token while authentication is disabled, so that clients can get their users before it is enabled. */
+    private String authenticate() throws IOException, InterruptedException {
+        try {
+            return post("auth/authenticate", Map.of(), credentials)
+                    .path("token")
+                    .asString("");
+        } catch (RegistryHttp.RejectedException rejected) {
+            // The status differs by version.
+            if (!String.valueOf(rejected.getMessage()).contains("authentication is not enabled")) {
+                throw rejected;
+            }
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    "A user is configured for etcd, but its authentication is disabled, so any client can change the entries");
+            return "";
+        }
+    }
+
+    private static Map<String, String> headers(String token) {
+        return token.isEmpty() ? Map.of() : Map.of("Authorization", token);
     }
 
     private JsonValue post(String path, Map<String, String> headers, Map<String, ?> body)

@@ -38,6 +38,9 @@ abstract class RegistryContract {
 
     abstract Registry registry(Workspace workspace);
 
+    /** Checks what is specific to a registry, once a node has registered. */
+    void verifyRegistration(ApplicationContext service) {}
+
     @BeforeEach
     void startRegistry() throws Exception {
         workspace = closing(new Workspace());
@@ -66,6 +69,7 @@ abstract class RegistryContract {
         awaitListed(service, coordinators.urls());
         assertThat(instances(service).getFirst().getMetadata()).containsEntry("concordat-cluster", "concordat");
         assertThat(service.getBean(DiscoveryClient.class).getServices()).contains("concordat");
+        verifyRegistration(service);
 
         registry.stop();
         try (Load load = new Load(service, service)) {

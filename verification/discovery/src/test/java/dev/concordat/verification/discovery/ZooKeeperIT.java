@@ -1,11 +1,18 @@
 package dev.concordat.verification.discovery;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.concordat.verification.support.Ports;
 import java.io.IOException;
 import java.util.Map;
+import org.apache.curator.framework.CuratorFramework;
+import org.apache.curator.framework.CuratorFrameworkFactory;
+import org.apache.curator.retry.RetryOneTime;
 import org.apache.curator.test.InstanceSpec;
 import org.apache.curator.test.TestingServer;
+import org.apache.zookeeper.KeeperException;
 import org.jspecify.annotations.Nullable;
+import org.springframework.context.ApplicationContext;
 
 /** Runs against Curator's test server, read by Spring Cloud Zookeeper. */
 class ZooKeeperIT extends RegistryContract {
@@ -15,12 +22,20 @@ class ZooKeeperIT extends RegistryContract {
         return new Server(workspace);
     }
 
+    @Override
+    void verifyRegistration(ApplicationContext service) {
+        CuratorFramework anonymous = service.getBean(CuratorFramework.class);
+        assertThatThrownBy(() -> anonymous.create().forPath("/services/concordat/other"))
+                .isInstanceOf(KeeperException.NoAuthException.class);
+    }
+
     /** One port serves TLS to the coordinators and plain connections to the services. */
     private static final class Server implements Registry {
 
         private final Workspace workspace;
         private final int port = Ports.free();
         private @Nullable TestingServer server;
+        private boolean restarted;
 
         Server(Workspace workspace) {
             this.workspace = workspace;
@@ -46,6 +61,19 @@ class ZooKeeperIT extends RegistryContract {
             server = new TestingServer(
                     new InstanceSpec(workspace.newDirectory().toFile(), port, -1, -1, true, -1, -1, -1, settings),
                     true);
+            if (!restarted) {
+                createOpenParent();
+            }
+            restarted = true;
+        }
+
+        /** Leaves what a cluster without a user would have left. */
+        private void createOpenParent() throws Exception {
+            try (CuratorFramework client =
+                    CuratorFrameworkFactory.newClient("127.0.0.1:" + port, new RetryOneTime(100))) {
+                client.start();
+                client.create().creatingParentsIfNeeded().forPath("/services/concordat");
+            }
         }
 
         @Override
