@@ -1,6 +1,7 @@
 package dev.concordat.coordinator.rest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.verification.support.ClosedPort;
@@ -8,6 +9,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -150,5 +152,16 @@ class SeveralClustersShellTest {
                 .contains("clusters.b.draining=true");
         assertThat(run("drained", "--quiet=0s", "--coordinator=" + b.base()).code())
                 .isZero();
+    }
+
+    @Test
+    void clusterWithATimedLockIsNotDrained() {
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> a.put("/v1/locks/nightly", "{\"holder\":\"job\",\"ttl\":\"10m\"}")
+                        .json()
+                        .has("token"));
+
+        assertThat(run("drained", "--quiet=0s", "--coordinator=" + a.base()).out())
+                .contains("is not drained", "'nightly'");
     }
 }
