@@ -1455,6 +1455,8 @@ components:
           type: string
         forgottenBy:
           type: string
+        resolved:
+          type: boolean
     OutcomesResponse:
       type: object
       properties:

@@ -4,6 +4,8 @@ import dev.concordat.coordinator.runtime.BranchInquiry;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.security.AllowedTo;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.transaction.Branch;
+import dev.concordat.coordinator.transaction.GlobalTransaction;
 import dev.concordat.coordinator.web.request.Identifiers;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchOutcome;
@@ -61,9 +63,19 @@ final class OutcomeController {
                     asked.transaction().value(),
                     asked.branch().value(),
                     outcomes.get(i).wireName(),
-                    forgotten ? cluster.value() : null));
+                    forgotten ? cluster.value() : null,
+                    isResolved(asked) ? Boolean.TRUE : null));
         }
         return new OutcomesResponse(answers);
+    }
+
+    /** The applied state is at least as recent as the inquiry's read, and a resolution is never forgotten. */
+    private boolean isResolved(BranchInquiry inquiry) {
+        GlobalTransaction transaction = coordinator.applied().table().find(inquiry.transaction());
+        Branch branch = transaction == null ? null : transaction.branches().find(inquiry.branch());
+        return branch != null
+                && branch.resolution() != null
+                && (inquiry.participant() == null || branch.participant().equals(inquiry.participant()));
     }
 
     private BranchInquiry inquiry(Inquiry inquiry, HttpServletRequest http) {
