@@ -3,6 +3,7 @@ package dev.concordat.participant;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
 import java.time.Duration;
 import java.util.List;
@@ -114,11 +115,11 @@ public final class GlobalTransactionContext {
      */
     public static Runnable outside(Runnable work) {
         return () -> {
-            BranchScope.Binding binding = leave();
+            Runnable resume = leave();
             try {
                 work.run();
             } finally {
-                binding.close();
+                resume.run();
             }
         };
     }
@@ -126,16 +127,17 @@ public final class GlobalTransactionContext {
     /** Wraps a callable like {@link #outside(Runnable)}. */
     public static <T extends @Nullable Object> Callable<T> outside(Callable<T> work) {
         return () -> {
-            BranchScope.Binding binding = leave();
+            Runnable resume = leave();
             try {
                 return work.call();
             } finally {
-                binding.close();
+                resume.run();
             }
         };
     }
 
-    private static BranchScope.Binding leave() {
+    /** Suspends the global transaction, and returns the action that resumes it. */
+    private static Runnable leave() {
         if (BranchScope.current().isPresent() && TransactionSynchronizationManager.isActualTransactionActive()) {
             throw new IllegalTransactionStateException(
                     "Cannot leave the global transaction while a local transaction is open on this"
@@ -143,6 +145,11 @@ public final class GlobalTransactionContext {
                             + " on another thread, or in a method with @GlobalTransactional(propagation ="
                             + " NOT_SUPPORTED), which suspends both. Either gives up atomicity for that work");
         }
-        return BranchScope.bindNone();
+        PersistenceContexts contexts = PersistenceContexts.suspend();
+        BranchScope.Binding binding = BranchScope.bindNone();
+        return () -> {
+            binding.close();
+            contexts.resume();
+        };
     }
 }

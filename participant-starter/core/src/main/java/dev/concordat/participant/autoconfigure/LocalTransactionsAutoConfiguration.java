@@ -1,7 +1,10 @@
 package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.context.IndependentPackages;
+import dev.concordat.participant.internal.context.IndependentSessionListener;
 import dev.concordat.participant.internal.context.LocalTransactions;
+import dev.concordat.participant.internal.context.PersistenceContexts;
+import dev.concordat.participant.internal.initiator.AnnotationPlacement;
 import dev.concordat.participant.internal.initiator.RequiresNewPostProcessor;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.HeldDataSources;
@@ -10,6 +13,7 @@ import java.util.List;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
@@ -45,6 +49,11 @@ class LocalTransactionsAutoConfiguration {
                 if (bean instanceof ConfigurableTransactionManager manager) {
                     boolean queues = !(bean instanceof DataSourceTransactionManager);
                     manager.addListener(new LocalTransactions(() -> takesPart(bean), queues, independent));
+                    if (queues
+                            && PersistenceContexts.HIBERNATE
+                            && bean instanceof ResourceTransactionManager ofResource) {
+                        manager.addListener(new IndependentSessionListener(ofResource));
+                    }
                 }
                 return bean;
             }
@@ -70,5 +79,11 @@ class LocalTransactionsAutoConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static RequiresNewPostProcessor concordatRequiresNew() {
         return new RequiresNewPostProcessor();
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static AnnotationPlacement concordatAnnotationPlacement(ConfigurableListableBeanFactory beans) {
+        return new AnnotationPlacement(beans);
     }
 }

@@ -23,7 +23,6 @@ import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.beans.factory.config.BeanPostProcessor;
-import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cache.annotation.Cacheable;
 import org.springframework.cache.annotation.EnableCaching;
@@ -302,23 +301,6 @@ class PlacementTest {
                     .startsWith("composed", "by interface", "by class");
             assertThat(template.asked.get(0).timeout()).hasSeconds(7);
         }
-    }
-
-    static class Unreachable {
-        @GlobalTransactional
-        public final void sealed() {}
-
-        @GlobalTransactional
-        public void open() {}
-    }
-
-    @Test
-    void warnsAboutAMethodThatNoProxyCanOverride(CapturedOutput output) {
-        start(Unreachable.class).close();
-
-        assertThat(output)
-                .contains("@GlobalTransactional has no effect on a method")
-                .contains("sealed()");
     }
 
     static class Listener {

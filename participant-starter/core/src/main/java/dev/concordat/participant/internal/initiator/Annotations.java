@@ -3,20 +3,15 @@ package dev.concordat.participant.internal.initiator;
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.Propagation;
 import java.lang.reflect.Method;
-import java.lang.reflect.Modifier;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.util.ReflectionUtils;
 
-/** Checks at startup for uses of {@code @GlobalTransactional} that would have no effect or an unexpected one. */
+/** Checks at startup for uses of {@code @GlobalTransactional} that would have an unexpected effect. */
 final class Annotations {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Annotations.class);
 
     private final Set<Class<?>> checked = ConcurrentHashMap.newKeySet();
 
@@ -36,20 +31,10 @@ final class Annotations {
                 GlobalTransactional said =
                         AnnotatedElementUtils.findMergedAnnotation(method, GlobalTransactional.class);
                 if (said != null) {
-                    warnIfNotReached(method);
+
                     refuseInListener(method, said.propagation());
                 }
             }
-        }
-    }
-
-    private static void warnIfNotReached(Method method) {
-        int modifiers = method.getModifiers();
-        if (Modifier.isPrivate(modifiers) || Modifier.isFinal(modifiers) || Modifier.isStatic(modifiers)) {
-            LOG.warn(
-                    "@GlobalTransactional has no effect on a method that a proxy cannot"
-                            + " override. The method must not be private, final or static, method={}",
-                    method);
         }
     }
 

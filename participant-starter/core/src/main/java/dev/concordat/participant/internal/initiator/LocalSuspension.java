@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.initiator;
 
+import dev.concordat.participant.internal.context.PersistenceContexts;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -53,6 +54,7 @@ final class LocalSuspension {
         private record Held(PlatformTransactionManager manager, TransactionStatus status) {}
 
         private final Deque<Held> held = new ArrayDeque<>();
+        private final PersistenceContexts contexts = PersistenceContexts.suspend();
 
         private Suspended(List<PlatformTransactionManager> managers) {
             DefaultTransactionDefinition none =
@@ -71,6 +73,14 @@ final class LocalSuspension {
 
         /** Resumes the transactions. */
         void end(boolean succeeded) {
+            try {
+                complete(succeeded);
+            } finally {
+                contexts.resume();
+            }
+        }
+
+        private void complete(boolean succeeded) {
             while (!held.isEmpty()) {
                 Held last = held.pop();
                 if (succeeded) {

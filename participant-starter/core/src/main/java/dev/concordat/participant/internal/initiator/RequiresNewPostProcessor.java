@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.initiator;
 
 import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.RequiresNew;
 import java.lang.reflect.Method;
 import java.util.Set;
@@ -118,16 +119,21 @@ public final class RequiresNewPostProcessor implements SmartInstantiationAwareBe
         @Override
         public @Nullable Object invoke(MethodInvocation call) throws Throwable {
             BranchScope scope = BranchScope.current().orElse(null);
-            if (scope != null && !RequiresNew.isOfCall(scope) && told.add(call.getMethod())) {
+            boolean independent = scope != null && !RequiresNew.isOfCall(scope);
+            if (independent && told.add(call.getMethod())) {
                 LOG.info(
                         "A REQUIRES_NEW method commits independently of global transactions, method={}",
                         call.getMethod());
             }
+            PersistenceContexts contexts = independent ? PersistenceContexts.suspend(call.getArguments()) : null;
             RequiresNew.Asked asked = RequiresNew.isAsked();
             try {
                 return call.proceed();
             } finally {
                 asked.close();
+                if (contexts != null) {
+                    contexts.resume();
+                }
             }
         }
     }

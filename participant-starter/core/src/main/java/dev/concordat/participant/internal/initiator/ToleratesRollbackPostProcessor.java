@@ -17,6 +17,8 @@ public final class ToleratesRollbackPostProcessor extends AbstractBeanFactoryAwa
     public ToleratesRollbackPostProcessor() {
         setBeforeExistingAdvisors(true);
         setProxyTargetClass(true);
+        // Before the post-processor of @Async, so that this advice is inside it and runs on the method's thread.
+        setOrder(LOWEST_PRECEDENCE - 1);
         MethodInterceptor tolerating = call -> {
             LocalWorks.Tolerance tolerance = LocalWorks.tolerate();
             try {
@@ -27,7 +29,7 @@ public final class ToleratesRollbackPostProcessor extends AbstractBeanFactoryAwa
         };
         this.advisor = new DefaultPointcutAdvisor(
                 new ComposablePointcut(new AnnotationMatchingPointcut(ToleratesRollback.class, true))
-                        .union(AnnotationMatchingPointcut.forMethodAnnotation(ToleratesRollback.class)),
+                        .union(new AnnotationMatchingPointcut(null, ToleratesRollback.class, true)),
                 tolerating);
     }
 }

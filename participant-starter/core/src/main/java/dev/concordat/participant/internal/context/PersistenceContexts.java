@@ -1,0 +1,63 @@
+package dev.concordat.participant.internal.context;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Suspends the persistence contexts that are bound to the thread without a transaction, as with open-in-view. Spring uses them for
+ * the next local transaction, whatever its propagation. If that commits independently, it stores changes that belong to the global
+ * transaction.
+ */
+public final class PersistenceContexts {
+
+    static final boolean JPA = isPresent("org.springframework.orm.jpa.EntityManagerHolder")
+            && isPresent("jakarta.persistence.EntityManager");
+
+    /** Whether Hibernate and Spring's support for it are on the class path. */
+    public static final boolean HIBERNATE = JPA && isPresent("org.hibernate.Session");
+
+    private final List<SuspendedEntityManager> suspended = new ArrayList<>(0);
+
+    private PersistenceContexts() {}
+
+    private static boolean isPresent(String type) {
+        return ClassUtils.isPresent(type, PersistenceContexts.class.getClassLoader());
+    }
+
+    /**
+     * Replaces the contexts with empty ones until {@link #resume}. Does nothing outside a global transaction.
+     *
+     * @param arguments of the independent method. A context that manages one of them and has no unsaved changes stays bound,
+     *     because the method may rely on dirty checking
+     */
+    public static PersistenceContexts suspend(@Nullable Object... arguments) {
+        PersistenceContexts contexts = new PersistenceContexts();
+        if (JPA && BranchScope.current().isPresent()) {
+            try {
+                for (Object key : List.copyOf(
+                        TransactionSynchronizationManager.getResourceMap().keySet())) {
+                    SuspendedEntityManager.replace(key, arguments).ifPresent(contexts.suspended::add);
+                }
+            } catch (RuntimeException e) {
+                contexts.resume();
+                throw e;
+            }
+        }
+        return contexts;
+    }
+
+    /** Whether the value is or holds an entity that only a suspended context manages, so that changes to it are not stored now. */
+    public boolean isSuspended(@Nullable Object value) {
+        return suspended.stream().anyMatch(context -> context.isOnlyManagerOf(value));
+    }
+
+    /** Binds the suspended contexts again. Call it once, on the same thread. */
+    public void resume() {
+        for (SuspendedEntityManager context : suspended) {
+            context.resume();
+        }
+    }
+}
