@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.concordat.participant.GlobalTransactional;
 import dev.concordat.participant.tcc.TccBranch;
 import dev.concordat.participant.tcc.TccContext;
 import dev.concordat.participant.testapp.EmptyTransactionManager;
@@ -117,6 +118,14 @@ class TccConfigurationTest {
         void reserve(String flight) {}
     }
 
+    static class GlobalHandler {
+        @TccBranch(name = "a", cancel = "undo")
+        void reserve(String flight) {}
+
+        @GlobalTransactional
+        void undo(String flight) {}
+    }
+
     static class Unnamed extends Handlers {
         @TccBranch(name = "", cancel = "undo")
         void reserve(String flight) {}
@@ -140,6 +149,7 @@ class TccConfigurationTest {
                 arguments(Asynchronous.class, "later returns a CompletableFuture"),
                 arguments(Final.class, "private, final or static"),
                 arguments(Independent.class, "has a propagation"),
+                arguments(GlobalHandler.class, "@GlobalTransactional has no effect"),
                 arguments(Unnamed.class, "has the name ''"),
                 arguments(SameName.class, "has the name 'a', as does"));
     }

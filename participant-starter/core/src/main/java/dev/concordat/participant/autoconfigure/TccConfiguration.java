@@ -1,5 +1,7 @@
 package dev.concordat.participant.autoconfigure;
 
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceExamination;
@@ -8,6 +10,7 @@ import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.tcc.ResolvedBranches;
 import dev.concordat.participant.internal.tcc.TccMeters;
 import dev.concordat.participant.internal.tcc.TccMethods;
 import dev.concordat.participant.internal.tcc.TccPostProcessor;
@@ -77,26 +80,29 @@ class TccConfiguration {
                         == DatabaseInitializationMode.ALWAYS;
         return new TccRuntime.Participation(
                 context.getBean(Enlister.class),
-                context.getBean(ResourceRegistry.class)::add,
+                context.getBean(ResourceRegistry.class),
                 new TccSchema(
                         context.getBean(Identity.class).owner(),
                         creates,
                         context.getBean(DataSourceExamination.class)::afterSingletonsInstantiated),
                 context.getBean(DeferredCallbacks.class),
                 guards(context),
+                new ResolvedBranches(
+                        branch -> coordinators(context, branch),
+                        context.getBean(Identity.class).participant()),
+                context.getBean(ConcordatProperties.class).phaseTwo().poolSize(),
                 context.getBean(FenceProperties.class).retention().orElse(null));
+    }
+
+    private static CoordinatorClient coordinators(ApplicationContext context, BranchKey branch) {
+        Clusters clusters = context.getBean(Clusters.class);
+        String id = branch.cluster();
+        return (id == null ? clusters.defaultCluster() : clusters.find(id).orElseThrow()).client();
     }
 
     private static LockGuards guards(ApplicationContext context) {
         return new LockGuards(
-                branch -> {
-                    Clusters clusters = context.getBean(Clusters.class);
-                    String id = branch.cluster();
-                    return (id == null
-                                    ? clusters.defaultCluster()
-                                    : clusters.find(id).orElseThrow())
-                            .client();
-                },
+                branch -> coordinators(context, branch),
                 context.getBean(ResourceRouter.class),
                 context.getBean(Identity.class).participant());
     }

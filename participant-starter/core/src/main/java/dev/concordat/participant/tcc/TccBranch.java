@@ -12,7 +12,9 @@ import java.lang.annotation.Target;
  * cancel handler after an abort, at any instance of the service. Any exception rolls the try back.
  *
  * <p>Handlers are methods of the same bean, of any visibility, and are called without its proxy. They take the try's parameters,
- * optionally followed by its result; both are stored as JSON. Each handler runs in a local transaction that also closes the record, so
+ * optionally followed by its result; both are stored as JSON as the try left them, and a value that JSON would change
+ * rejects the try. Handlers have the try's Hibernate tenant, and its thread locals that are registered with Micrometer.
+ * Each handler runs in a local transaction that also closes the record, so
  * its database effects happen exactly once. A handler that throws is retried until it succeeds. There is no isolation, and the
  * handlers of different branches run in no particular order.
  *

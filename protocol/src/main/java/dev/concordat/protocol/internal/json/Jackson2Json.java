@@ -4,6 +4,8 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -13,25 +15,29 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /** The adapter for Jackson 2, configured to read and write what Jackson 3 does by default. */
-record Jackson2Json(ObjectMapper mapper) implements Json {
+record Jackson2Json(ObjectWriter writer, ObjectReader reader) implements Json {
 
     static Json wire() {
-        return new Jackson2Json(builder()
+        ObjectMapper mapper = builder()
                 .addModule(new JavaTimeModule())
                 .defaultPropertyInclusion(
                         JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-                .build());
+                .build();
+        return new Jackson2Json(mapper.writer(), mapper.reader());
     }
 
     static Json ofApplication(BeanFactory beans) {
         ObjectMapper bean = beans.getBeanProvider(ObjectMapper.class).getIfUnique();
         // The mappers for XML and YAML are of the same type.
+        ObjectMapper mapper = bean != null
+                        && JsonFactory.FORMAT_NAME_JSON.equals(bean.getFactory().getFormatName())
+                ? bean
+                : builder().findAndAddModules().build();
         return new Jackson2Json(
-                bean != null
-                                && JsonFactory.FORMAT_NAME_JSON.equals(
-                                        bean.getFactory().getFormatName())
-                        ? bean
-                        : builder().findAndAddModules().build());
+                mapper.writer()
+                        .with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                        .without(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE),
+                mapper.reader().without(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE));
     }
 
     private static JsonMapper.Builder builder() {
@@ -51,7 +57,7 @@ record Jackson2Json(ObjectMapper mapper) implements Json {
     @Override
     public String write(@Nullable Object value) {
         try {
-            return mapper.writeValueAsString(value);
+            return writer.writeValueAsString(value);
         } catch (IOException e) {
             throw new JsonException(e.getMessage(), e);
         }
@@ -60,7 +66,7 @@ record Jackson2Json(ObjectMapper mapper) implements Json {
     @Override
     public @Nullable Object readNullable(byte[] json, Type type) {
         try {
-            return mapper.readValue(json, mapper.constructType(type));
+            return reader.forType(reader.getTypeFactory().constructType(type)).readValue(json);
         } catch (IOException e) {
             throw new JsonException(e.getMessage(), e);
         }

@@ -5,6 +5,7 @@ import java.lang.reflect.Type;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import tools.jackson.core.JacksonException;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** The adapter for Jackson 3. */
@@ -19,7 +20,13 @@ record Jackson3Json(JsonMapper mapper) implements Json {
 
     static Json ofApplication(BeanFactory beans) {
         return new Jackson3Json(beans.getBeanProvider(JsonMapper.class)
-                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build()));
+                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build())
+                .rebuild()
+                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(
+                        DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE,
+                        DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .build());
     }
 
     @Override

@@ -23,7 +23,7 @@ public interface Json {
     /**
      * Returns a mapper for the application's own values: its Jackson mapper bean if it has a unique one, and otherwise
      * a default mapper with the modules on the class path. This initializes the bean, so call it after startup or
-     * lazily.
+     * lazily. Times keep their offset and zone.
      */
     static Json ofApplication(BeanFactory beans) {
         return JacksonVersion.IS_3 ? Jackson3Json.ofApplication(beans) : Jackson2Json.ofApplication(beans);

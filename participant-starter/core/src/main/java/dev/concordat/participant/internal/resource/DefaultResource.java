@@ -1,21 +1,20 @@
 package dev.concordat.participant.internal.resource;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.RollbackOutcome;
 
 /**
  * The resource of all branches whose id names no other: the JDBC databases. It also has the operations that only branches held
  * open or spread over several databases need.
  */
-public interface DefaultResource extends ParticipantResource {
+public interface DefaultResource extends LanedResource {
 
     @Override
     default String name() {
         return "jdbc";
     }
 
-    /** Returns the branch's lane. Orders in different lanes do not wait for each other. */
+    @Override
     default String lane(BranchKey branch) {
         return "";
     }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,6 +22,7 @@ public final class ResourceRegistry {
     private final StoredKeys keys;
     private final Map<String, ParticipantResource> declared = new ConcurrentHashMap<>();
     private final Map<String, ParticipantResource> named = new ConcurrentHashMap<>();
+    private volatile Function<String, Optional<ParticipantResource>> fallback = name -> Optional.empty();
 
     /**
      * Creates a registry without named resources.
@@ -61,6 +63,11 @@ public final class ResourceRegistry {
         named.putIfAbsent(name, StoredKeys.appliesTo(resource) ? new KeyedResource(resource, keys) : resource);
     }
 
+    /** Sets the lookup for names that no resource has, such as the former name of one. */
+    public void setFallback(Function<String, Optional<ParticipantResource>> lookup) {
+        fallback = lookup;
+    }
+
     /** Whether there is a resource of this name. A branch may begin before all beans have been created. */
     public boolean contains(String name) {
         if (!named.containsKey(name)) {
@@ -77,7 +84,9 @@ public final class ResourceRegistry {
     /** Returns the resource that the branch's id refers to; empty if this instance does not have it. */
     public Optional<ParticipantResource> of(BranchKey branch) {
         Optional<String> name = ResourceTag.nameIn(branch.branch());
-        return name.isEmpty() ? Optional.of(defaultResource) : name.map(named::get);
+        return name.isEmpty()
+                ? Optional.of(defaultResource)
+                : name.map(named::get).or(() -> name.flatMap(fallback));
     }
 
     /** Returns the resource of all branches whose id names no other. */

@@ -13,6 +13,7 @@ import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -101,7 +102,7 @@ public final class ResourceRouter implements OrderHandler {
         return resources
                 .of(branch)
                 .map(resource ->
-                        resource instanceof DefaultResource jdbc ? jdbc.lane(branch) : "resource " + resource.name())
+                        resource instanceof LanedResource laned ? laned.lane(branch) : "resource " + resource.name())
                 .orElse("");
     }
 
@@ -140,7 +141,10 @@ public final class ResourceRouter implements OrderHandler {
                 }
             }
         }
+        // Several resources may list one table.
+        Set<BranchKey> listed = new HashSet<>();
         return found.stream()
+                .filter(branch -> listed.add(branch.branch()))
                 .sorted(Comparator.comparing(PreparedBranch::age).reversed())
                 .toList();
     }

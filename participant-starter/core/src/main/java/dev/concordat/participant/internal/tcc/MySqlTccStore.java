@@ -83,6 +83,24 @@ final class MySqlTccStore extends TccStore {
     }
 
     @Override
+    Runnable limitLockWaits() {
+        jdbc.execute(set("@concordat_tcc_{v} = @@session.{v}, session {v} = cast(least(@@session.{v}, "
+                + HANDLER_WAIT_SECONDS + ") as unsigned)"));
+        return () -> jdbc.execute(set("session {v} = cast(@concordat_tcc_{v} as unsigned)"));
+    }
+
+    private static String set(String assignment) {
+        return "set " + assignment.replace("{v}", "innodb_lock_wait_timeout") + ", "
+                + assignment.replace("{v}", "lock_wait_timeout");
+    }
+
+    /** InnoDB's durability is a setting of the server. */
+    @Override
+    String durably() {
+        return "";
+    }
+
+    @Override
     String ifAbsent() {
         return "on duplicate key update branch = branch";
     }

@@ -36,7 +36,7 @@ final class PostgresTccStore extends TccStore {
     boolean insert(Enlistment enlistment, String name, State state, String arguments) {
         BranchKey key = enlistment.branch();
         String sql = "insert into " + table + " " + COLUMNS + " select ?, ?, ?, ?, ?, ?, ?, ? where not exists ("
-                + findTombstone() + ") " + ifAbsent();
+                + findTombstone() + ")" + durably() + " " + ifAbsent();
         Object[] values = with(
                 key,
                 owner.clusterOf(key),
@@ -53,7 +53,7 @@ final class PostgresTccStore extends TccStore {
                 + " and exists (select from opened)),"
                 + " fenced as (insert into " + fence + " " + FENCE_COLUMNS + " select ?, ?, ?, ?, ? from opened "
                 + ifAbsent() + ")"
-                + " select * from opened";
+                + " select *, " + setLocally("lock_timeout", "0", HANDLER_WAIT_SECONDS + "s") + " from opened";
         String cluster = owner.clusterOf(key);
         return jdbc
                 .query(sql, TccStore::call, join(with(key, cluster), with(key), with(key, cluster, end.fenceKind())))
@@ -120,6 +120,23 @@ final class PostgresTccStore extends TccStore {
         } finally {
             DataSourceUtils.releaseConnection(connection, dataSource);
         }
+    }
+
+    /** The statement that closes the record has set the limit, which ends with the transaction. */
+    @Override
+    Runnable limitLockWaits() {
+        return () -> {};
+    }
+
+    @Override
+    String durably() {
+        return " and " + setLocally("synchronous_commit", "off", "on") + " is not null";
+    }
+
+    /** The expression that changes a setting for the current transaction if it has the given value. */
+    private static String setLocally(String name, String from, String to) {
+        return "(select case pg_catalog.current_setting('" + name + "') when '" + from
+                + "' then pg_catalog.set_config('" + name + "', '" + to + "', true) else '' end)";
     }
 
     @Override

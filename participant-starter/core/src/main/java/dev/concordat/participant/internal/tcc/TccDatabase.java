@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.context.TccCalls;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -20,13 +21,23 @@ final class TccDatabase {
             new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
 
     private final PlatformTransactionManager manager;
+    private final PlatformTransactionManager plain;
     private final DataSource dataSource;
-    private final SingletonSupplier<Optional<TccStore>> store;
+    private final SingletonSupplier<Optional<TccStore>> created;
+    private volatile SingletonSupplier<Optional<TccStore>> store;
+    private volatile boolean unsupported;
 
     TccDatabase(PlatformTransactionManager manager, DataSource dataSource, TccSchema schema) {
+        this.plain = new DataSourceTransactionManager(dataSource);
         this.manager = manager;
         this.dataSource = dataSource;
-        this.store = SingletonSupplier.of(() -> schema.open(dataSource));
+        this.created = SingletonSupplier.of(() -> schema.open(dataSource));
+        this.store = SingletonSupplier.of(() -> schema.openIfPresent(dataSource));
+    }
+
+    /** Notes that a method uses this database. Until then, a missing table is not created and means that there are no records. */
+    void requireTable() {
+        store = created;
     }
 
     /** Work in a local transaction. */
@@ -37,20 +48,41 @@ final class TccDatabase {
 
     /** Whether the database can store records. The first call that reaches the database creates the table. */
     boolean isSupported() {
-        return store.obtain().isPresent();
+        unsupported = store.obtain().isEmpty();
+        return !unsupported;
     }
 
     TccStore store() {
         return store.obtain().orElseThrow();
     }
 
-    /** Runs work on the store in a new local transaction, outside any global one. */
+    /** Whether an earlier call has found that the database has no records. Never blocks. */
+    boolean isKnownUnsupported() {
+        return unsupported;
+    }
+
+    DataSource dataSource() {
+        return dataSource;
+    }
+
+    /** Runs the starter's own statements in a new local transaction. It avoids a JPA manager, which may need a tenant. */
+    <T extends @Nullable Object, E extends Throwable> T onRecords(Work<T, E> work) throws E {
+        // Only the application's manager can suspend its own transaction.
+        return run(TransactionSynchronizationManager.hasResource(dataSource) ? manager : plain, NEW, work);
+    }
+
+    /** Runs the application's work in a new local transaction, outside any global one. */
     <T extends @Nullable Object, E extends Throwable> T independently(TransactionDefinition definition, Work<T, E> work)
             throws E {
+        return run(manager, definition, work);
+    }
+
+    private <T extends @Nullable Object, E extends Throwable> T run(
+            PlatformTransactionManager chosen, TransactionDefinition definition, Work<T, E> work) throws E {
         ExemptWrites.Exemption exemption = ExemptWrites.begin();
         try {
             store();
-            return complete(manager, manager.getTransaction(definition), bound(work));
+            return complete(chosen, chosen.getTransaction(definition), bound(work));
         } finally {
             exemption.close();
         }

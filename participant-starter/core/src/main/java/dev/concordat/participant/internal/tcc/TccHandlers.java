@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.context.ApplicationContext;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Calls confirm and cancel methods by their recorded name, and publishes the results. Thread-safe. */
 final class TccHandlers {
@@ -16,12 +17,23 @@ final class TccHandlers {
     private final TccMethods methods;
     private final TccValues values;
     private final TccRuntime.FailureListener failures;
+    private final SingletonSupplier<TccThreadContext> threadContext;
 
     TccHandlers(ApplicationContext context, TccMethods methods, TccValues values, TccRuntime.FailureListener failures) {
         this.context = context;
         this.methods = methods;
         this.values = values;
         this.failures = failures;
+        this.threadContext = SingletonSupplier.of(() -> new TccThreadContext(context));
+    }
+
+    TccThreadContext threadContext() {
+        return threadContext.obtain();
+    }
+
+    /** Whether the method is known and has no confirm handler. */
+    boolean lacksConfirm(String name) {
+        return methods.named(name).filter(method -> method.confirm() == null).isPresent();
     }
 
     void run(BranchKey branch, TccStore.Call call, boolean confirm) throws Throwable {

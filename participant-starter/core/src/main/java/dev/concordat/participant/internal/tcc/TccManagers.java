@@ -2,6 +2,9 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.HeldDataSources;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.BeansException;
@@ -16,7 +19,7 @@ import org.springframework.util.StringUtils;
 /** Resolves the transaction manager of a TCC method as {@code @Transactional} does, and its DataSource. */
 record TccManagers(ListableBeanFactory beans) {
 
-    private static final String DEFAULT_NAME = "tcc";
+    static final String DEFAULT_NAME = "tcc";
 
     /** 36^5: five characters complete a resource name. */
     private static final int HASHES = 60_466_176;
@@ -58,10 +61,29 @@ record TccManagers(ListableBeanFactory beans) {
 
     /** Names the resource after the declared manager, which is the same at every instance and after a restart. */
     String resourceName(TccMethod method) {
-        String qualifier = qualifier(method);
+        return resourceName(qualifier(method));
+    }
+
+    private static String resourceName(@Nullable String qualifier) {
         return qualifier == null
                 ? DEFAULT_NAME
                 : DEFAULT_NAME + Integer.toString(Math.floorMod(qualifier.hashCode(), HASHES), Character.MAX_RADIX);
+    }
+
+    /** Returns all managers by the resource names that a method could give them. */
+    Map<String, PlatformTransactionManager> byResourceName() {
+        Map<String, PlatformTransactionManager> found = new LinkedHashMap<>();
+        beans.getBeansOfType(PlatformTransactionManager.class, false, false)
+                .forEach((bean, manager) -> found.put(resourceName(bean), manager));
+        beans.getBeanProvider(PlatformTransactionManager.class).ifUnique(manager -> found.put(DEFAULT_NAME, manager));
+        return found;
+    }
+
+    /** Returns the manager's DataSource if records could be stored there. */
+    static Optional<DataSource> usableDataSource(PlatformTransactionManager manager) {
+        return HeldDataSources.of(manager).stream()
+                .findFirst()
+                .filter(found -> DataSourceChain.enlists(found) && !isRouting(found));
     }
 
     DataSource dataSource(TccMethod method, PlatformTransactionManager manager) {

@@ -1,9 +1,12 @@
 package dev.concordat.participant.internal.tcc;
 
+import dev.concordat.participant.GlobalTransactional;
+import dev.concordat.participant.ToleratesRollback;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.context.TccCalls;
 import dev.concordat.participant.internal.settings.InvalidSettingException;
 import dev.concordat.participant.tcc.TccBranch;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
@@ -21,6 +24,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.core.GenericTypeResolver;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.ResolvableType;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
 import org.springframework.transaction.interceptor.DefaultTransactionAttribute;
@@ -122,6 +126,15 @@ record TccMethod(
                                             + method.getReturnType().getSimpleName() + " for the result."));
         }
         requireSynchronous(method, found.get(0));
+        for (Class<? extends Annotation> ignored : List.of(GlobalTransactional.class, ToleratesRollback.class)) {
+            if (AnnotatedElementUtils.hasAnnotation(found.get(0), ignored)) {
+                throw invalid(
+                        method,
+                        "has the " + role + " method " + name + ", on which @" + ignored.getSimpleName()
+                                + " has no effect, because a handler runs after the decision and without the proxy",
+                        "Remove the annotation. If other callers need it, give them a method of their own.");
+            }
+        }
         ReflectionUtils.makeAccessible(found.get(0));
         return found.get(0);
     }
@@ -172,6 +185,11 @@ record TccMethod(
     /** Returns the declared type of an argument or, at the index after the last one, of the result. */
     Type valueType(int index) {
         return GenericTypeResolver.resolveType(valueType(type, method, index).getType(), type);
+    }
+
+    /** Returns the name of a parameter or, at the index after the last one, of the result. */
+    String valueName(int index) {
+        return index < method.getParameterCount() ? method.getParameters()[index].getName() : "result";
     }
 
     /** Whether a handler takes the result, which must then be stored. */

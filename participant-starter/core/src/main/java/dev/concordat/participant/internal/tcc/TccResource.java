@@ -1,17 +1,12 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import dev.concordat.participant.spi.CommitOutcome;
-import dev.concordat.participant.spi.ParticipantResource;
-import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,12 +19,13 @@ import org.springframework.transaction.TransactionException;
  * returned only after that commit. The coordinators keep a commit until then, so an open record is never cancelled after a commit,
  * however long the service was down. Thread-safe.
  */
-final class TccResource implements ParticipantResource {
+final class TccResource {
 
     private static final Logger LOG = LoggerFactory.getLogger(TccResource.class);
     private static final Duration BATCH_PATIENCE = Duration.ofMillis(200);
 
-    private final String name;
+    private final RunningHandlers running;
+    private final ResolvedBranches resolved;
     private final TccDatabase database;
     private final TccHandlers handlers;
     private final TccScan scan;
@@ -39,8 +35,14 @@ final class TccResource implements ParticipantResource {
     /** The record's state after an attempt to close it, which is null if there is no record, or why the attempt failed. */
     private record Attempt(@Nullable State state, @Nullable String error) {}
 
-    TccResource(String name, TccDatabase database, TccHandlers handlers, TccScan scan) {
-        this.name = name;
+    TccResource(
+            TccDatabase database,
+            TccHandlers handlers,
+            TccScan scan,
+            RunningHandlers running,
+            ResolvedBranches resolved) {
+        this.running = running;
+        this.resolved = resolved;
         this.database = database;
         this.handlers = handlers;
         this.scan = scan;
@@ -60,14 +62,12 @@ final class TccResource implements ParticipantResource {
         return group;
     }
 
-    @Override
-    public String name() {
-        return name;
+    RunningHandlers running() {
+        return running;
     }
 
-    @Override
-    public VoteOutcome vote(BranchKey branch) {
-        State state = database.independently(TccDatabase.NEW, status -> {
+    VoteOutcome vote(BranchKey branch) {
+        State state = database.onRecords(status -> {
             database.store().insertTombstone(branch);
             return database.store().state(branch, true).orElse(State.CANCELLED);
         });
@@ -78,15 +78,14 @@ final class TccResource implements ParticipantResource {
         };
     }
 
-    @Override
-    public CommitOutcome commit(BranchKey branch) {
+    CommitOutcome commit(BranchKey branch) {
         Optional<String> method = group.confirm(branch);
         if (method.isPresent()) {
             scan.finished(branch, true);
             handlers.completed(branch, method.get(), true);
             return CommitOutcome.done();
         }
-        Attempt attempt = attempt(branch, State.CONFIRMED);
+        Attempt attempt = attempt(branch, State.CONFIRMED, resolved);
         if (attempt.error() != null) {
             return CommitOutcome.retry(attempt.error());
         }
@@ -98,9 +97,8 @@ final class TccResource implements ParticipantResource {
                                 : "the TCC branch is " + attempt.state().text() + " at the participant");
     }
 
-    @Override
-    public RollbackOutcome rollback(BranchKey branch) {
-        Attempt attempt = attempt(branch, State.CANCELLED);
+    RollbackOutcome rollback(BranchKey branch) {
+        Attempt attempt = attempt(branch, State.CANCELLED, resolved);
         if (attempt.error() != null) {
             return RollbackOutcome.retry(attempt.error());
         }
@@ -111,51 +109,53 @@ final class TccResource implements ParticipantResource {
                         + " and cannot be cancelled; an operator must check it");
     }
 
-    private Attempt attempt(BranchKey branch, State end) {
-        Optional<String> paused = backOff.pausedBy(branch);
-        if (paused.isPresent()) {
-            return new Attempt(null, paused.get());
-        }
-        boolean confirm = end == State.CONFIRMED;
-        List<String> handled = new ArrayList<>(1);
-        Optional<State> state;
-        try {
-            state = database.independently(TccDatabase.NEW, status -> close(branch, end, handled));
-        } catch (Throwable e) {
-            return new Attempt(
-                    null,
-                    handled.isEmpty()
-                            ? "the record is unreachable, or locked by a running try or handler: " + e
-                            : failed(branch, handlers.failed(handled.get(0), confirm, e), e));
-        }
-        backOff.succeeded(branch);
-        if (state.orElse(null) == end) {
-            scan.finished(branch, confirm);
-        }
-        handled.forEach(method -> handlers.completed(branch, method, confirm));
-        return new Attempt(state.orElse(null), null);
+    /** Runs the handler that an operator has named in the record. Its cluster may be gone, so it is not queried. */
+    void applyResolution(BranchKey branch, State end) {
+        attempt(branch, end, null);
     }
 
-    /** Adds the method's name to {@code handled} before its handler runs. */
-    private Optional<State> close(BranchKey branch, State end, List<String> handled) throws Throwable {
-        TccStore store = database.store();
-        if (end == State.CANCELLED) {
-            // Waits for a try that is in flight, and otherwise takes the key from a late one.
-            store.insertTombstone(branch);
+    /** Whether an order for the branch would be returned without an attempt. */
+    boolean isPaused(BranchKey branch) {
+        return backOff.pausedBy(branch).isPresent() || running.isStalled(branch);
+    }
+
+    private Attempt attempt(BranchKey branch, State end, @Nullable ResolvedBranches check) {
+        return backOff.pausedBy(branch)
+                .or(() -> running.retryInBackground(branch, () -> attemptNow(branch, end, check)))
+                .or(() -> running.isStalled(branch) ? Optional.of("its handler is still running") : Optional.empty())
+                .map(reason -> new Attempt(null, reason))
+                .orElseGet(() -> attemptNow(branch, end, check));
+    }
+
+    private Attempt attemptNow(BranchKey branch, State end, @Nullable ResolvedBranches check) {
+        boolean confirm = end == State.CONFIRMED;
+        TccAttempt attempt = new TccAttempt(database, handlers, running, branch, end, check);
+        State state;
+        try {
+            state = attempt.run().orElse(null);
+        } catch (TccAttempt.PostponedException e) {
+            return new Attempt(null, e.getMessage());
+        } catch (Throwable e) {
+            if (attempt.method() == null) {
+                return new Attempt(null, "the record is unreachable, or locked by a running try or handler: " + e);
+            }
+            String error = handlers.failed(attempt.method(), confirm, e);
+            if (attempt.hasStalled()) {
+                running.markBlocked(branch, error);
+            } else {
+                running.clearBlocked(branch);
+            }
+            return new Attempt(null, failed(branch, error, e));
         }
-        Optional<TccStore.Call> call = store.close(branch, end);
-        if (call.isPresent()) {
-            handled.add(call.get().name());
-            handlers.run(branch, call.get(), end == State.CONFIRMED);
-            store.requireState(branch, end);
-            return Optional.of(end);
+        backOff.succeeded(branch);
+        running.clearBlocked(branch);
+        if (state == end) {
+            scan.finished(branch, confirm);
+            if (attempt.method() != null) {
+                handlers.completed(branch, attempt.method(), confirm);
+            }
         }
-        Optional<State> state = store.state(branch, false);
-        if (state.orElse(null) == end) {
-            // A tombstone, or a record that an operator has closed, has no fence row yet.
-            store.insertFenceRow(branch, end);
-        }
-        return state;
+        return new Attempt(state, null);
     }
 
     private String failed(BranchKey branch, String error, Throwable failure) {
@@ -168,7 +168,7 @@ final class TccResource implements ParticipantResource {
                     failure);
         }
         try {
-            database.independently(TccDatabase.NEW, status -> {
+            database.onRecords(status -> {
                 database.store().recordFailure(branch, error);
                 return true;
             });
@@ -176,25 +176,5 @@ final class TccResource implements ParticipantResource {
             LOG.debug("Could not record the failure of a TCC handler, branch={}", branch, e);
         }
         return error;
-    }
-
-    /** Omits branches whose handler is not due, so that recovery does not query their outcome every second. */
-    @Override
-    public List<PreparedBranch> inDoubt() {
-        List<PreparedBranch> waiting = new ArrayList<>();
-        for (TccStore.Open open : scan.open()) {
-            BranchKey branch = open.branch().branch();
-            // Several transaction managers may share one table.
-            if (!ResourceTag.nameIn(branch.branch()).equals(Optional.of(name))
-                    || backOff.pausedBy(branch).isPresent()) {
-                continue;
-            }
-            switch (String.valueOf(open.resolution())) {
-                case "confirm" -> commit(branch);
-                case "cancel" -> rollback(branch);
-                default -> waiting.add(open.branch());
-            }
-        }
-        return waiting;
     }
 }

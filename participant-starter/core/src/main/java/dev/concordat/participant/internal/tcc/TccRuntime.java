@@ -4,17 +4,15 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
-import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.internal.json.Json;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.aopalliance.intercept.MethodInvocation;
@@ -26,7 +24,6 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.context.ApplicationContext;
 import org.springframework.dao.DataAccessException;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Runs the tries of TCC methods, and registers one resource for each transaction manager that they use. Thread-safe. */
@@ -41,22 +38,24 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     private final TccValues values;
     private final TccHandlers handlers;
     private final Supplier<@Nullable Participation> participation;
-    private final Map<String, TccResource> resources = new ConcurrentHashMap<>();
-    private final Map<String, TccResource> byMethod = new ConcurrentHashMap<>();
+    private final TccResources resources;
     private final List<FailureListener> failureListeners = new CopyOnWriteArrayList<>();
     private volatile @Nullable BackgroundWork purge;
 
     /**
      * The parts of a participant that TCC branches need.
      *
+     * @param laneSize the number of threads in a lane of phase two
      * @param retention the age from which closed records may be purged; null to keep them
      */
     public record Participation(
             Enlister enlister,
-            Consumer<ParticipantResource> registry,
+            ResourceRegistry registry,
             TccSchema schema,
             DeferredCallbacks callbacks,
             LockGuards guards,
+            ResolvedBranches resolved,
+            int laneSize,
             @Nullable Duration retention) {}
 
     /** Receives each failure of a handler, which is {@code confirm} or {@code cancel}. */
@@ -81,6 +80,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 methods,
                 values,
                 (name, handler, failure) -> failureListeners.forEach(each -> each.onFailure(name, handler, failure)));
+        this.resources = new TccResources(managers, handlers);
         this.participation = SingletonSupplier.ofNullable(participation);
     }
 
@@ -90,19 +90,19 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
             BranchScope.refuseOnStrayThread();
             return LocalTcc.run(method, managers.of(method), call);
         }
-        TccResource resource = resourceOf(method);
+        TccRouter router = resources.register(method, participant(method));
         try (Enlistment enlistment = participant(method)
                 .enlister()
-                .enlist(resource, "the TCC branch '" + method.name() + "'")
+                .enlist(router, "the TCC branch '" + method.name() + "'")
                 .orElseThrow()) {
             return new TccTry(
                             method,
-                            resource,
+                            Objects.requireNonNull(router.own()),
                             values,
                             enlistment,
                             call,
                             participant(method).guards())
-                    .run();
+                    .run(handlers.threadContext());
         }
     }
 
@@ -114,23 +114,6 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         return present;
     }
 
-    private TccResource resourceOf(TccMethod method) {
-        TccResource known = byMethod.get(method.name());
-        if (known != null) {
-            return known;
-        }
-        Participation participant = participant(method);
-        PlatformTransactionManager manager = managers.of(method);
-        TccDatabase database = new TccDatabase(manager, managers.dataSource(method, manager), participant.schema());
-        TccResource resource = resources.computeIfAbsent(
-                managers.resourceName(method),
-                name -> new TccResource(name, database, handlers, new TccScan(database, participant.callbacks())));
-        participant.registry().accept(resource);
-        participant.registry().accept(participant.guards());
-        byMethod.put(method.name(), resource);
-        return resource;
-    }
-
     @Override
     public void afterSingletonsInstantiated() {
         List<TccMethod> all = methods.all();
@@ -139,8 +122,11 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
         if (participant == null) {
             return;
         }
-        all.forEach(this::resourceOf);
-        resources.values().forEach(TccRuntime::createTable);
+        all.forEach(method -> resources.register(method, participant));
+        resources.all().forEach(TccRuntime::createTable);
+        resources.registerFormer(participant);
+        // Fails the start if a tenant could not be restored.
+        handlers.threadContext();
         Duration retention = participant.retention();
         if (retention != null) {
             BackgroundWork work = new BackgroundWork(1);
@@ -163,13 +149,11 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     public void purge(Duration retention) {
         TransactionId before = TransactionId.of(
                 Math.max(0, System.currentTimeMillis() - retention.toMillis()), new byte[TransactionId.RANDOM_BYTES]);
-        for (TccResource resource : resources.values()) {
+        for (TccResource resource : resources.all()) {
             TccDatabase database = resource.database();
             boolean more = database.isSupported();
             while (more && !Thread.currentThread().isInterrupted()) {
-                more = database.independently(
-                                TccDatabase.NEW, status -> database.store().purge(before, PURGE_BATCH))
-                        == PURGE_BATCH;
+                more = database.onRecords(status -> database.store().purge(before, PURGE_BATCH)) == PURGE_BATCH;
             }
         }
     }
@@ -180,7 +164,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
 
     /** Counts the open branches of the last scans. */
     long countOpen(Predicate<TccStore.Open> filter) {
-        return resources.values().stream()
+        return resources.all().stream()
                 .flatMap(resource -> resource.scan().last().stream())
                 .filter(filter)
                 .map(open -> open.branch().branch())
@@ -194,7 +178,10 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
 
     @Override
     public void destroy() {
-        resources.values().forEach(resource -> resource.scan().close());
+        resources.all().forEach(resource -> {
+            resource.scan().close();
+            resource.running().close();
+        });
         BackgroundWork work = purge;
         if (work != null) {
             work.close();

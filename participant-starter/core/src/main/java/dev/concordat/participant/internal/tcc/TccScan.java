@@ -56,8 +56,8 @@ final class TccScan {
         if (closed || !due || !database.isSupported()) {
             return List.of();
         }
-        List<TccStore.Open> found = database.independently(
-                TccDatabase.NEW, status -> database.store().open());
+        List<TccStore.Open> found =
+                database.onRecords(status -> database.store().open());
         last = found;
         scannedAt = System.nanoTime();
         findFinishedElsewhere(found.stream().map(open -> open.branch().branch()).collect(Collectors.toSet()));
@@ -66,8 +66,8 @@ final class TccScan {
 
     private void findFinishedElsewhere(Set<BranchKey> open) {
         awaited.removeIf(branch -> !callbacks.waitFor(branch));
-        awaited.stream().filter(branch -> !open.contains(branch)).forEach(branch -> database.independently(
-                        TccDatabase.NEW, status -> database.store().state(branch, false))
+        awaited.stream().filter(branch -> !open.contains(branch)).forEach(branch -> database.onRecords(
+                        status -> database.store().state(branch, false))
                 .filter(state -> state == State.CONFIRMED || state == State.CANCELLED)
                 .ifPresent(state -> finished(branch, state == State.CONFIRMED)));
     }

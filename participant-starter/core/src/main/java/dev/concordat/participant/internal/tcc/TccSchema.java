@@ -75,6 +75,15 @@ public record TccSchema(Gid.Owner owner, boolean creates, Runnable ensureFence) 
         }
     }
 
+    /** Opens the store only if its table exists, for a database that no TCC method uses. */
+    Optional<TccStore> openIfPresent(DataSource dataSource) {
+        try {
+            return new TccSchema(owner, false, ensureFence).open(dataSource);
+        } catch (InvalidSettingException missing) {
+            return Optional.empty();
+        }
+    }
+
     private String table(Connection connection, Product product) throws SQLException {
         String problem = "concordat.participant.initialize-schema does not allow creating it";
         if (creates && find(connection, product, TABLE).isEmpty()) {

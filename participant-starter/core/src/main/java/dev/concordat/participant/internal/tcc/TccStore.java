@@ -43,6 +43,10 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     /** Limits the wait for a try or handler that holds the row; the order is then retried. */
     private static final int WAIT_SECONDS = 3;
 
+    /** Limits each lock wait of a handler, which is then retried. */
+    static final int HANDLER_WAIT_SECONDS = 3;
+
+    private static final int OVERDUE_MILLIS = 1_000;
     private static final int MAX_LISTED = 10_000;
     private static final int MAX_ERROR = 500;
 
@@ -67,8 +71,12 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
         }
     }
 
-    /** The stored call of a try; the values are JSON. */
-    record Call(String name, String arguments, @Nullable String result) {}
+    /**
+     * The stored call of a try; the values are JSON.
+     *
+     * @param overdue whether it has failed or been open for long enough that an operator may have intervened
+     */
+    record Call(String name, String arguments, @Nullable String result, boolean overdue) {}
 
     /**
      * An open branch.
@@ -110,16 +118,35 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     /** Whether the driver knows, without a round trip, that no statement of the current transaction has failed. */
     abstract boolean isKnownIntact();
 
+    /** Limits the lock waits that follow {@link #close}, and returns the action to run before the transaction ends. */
+    abstract Runnable limitLockWaits();
+
+    /** The end of a where clause that makes the transaction's commit durable, whatever the session's settings. */
+    abstract String durably();
+
     /** The clause that makes an insert do nothing if its key exists. */
     abstract String ifAbsent();
 
     /** The expression for a row's age in milliseconds. */
     abstract String age();
 
+    /** Returns the name of the branch's method; empty if it has no record or only a tombstone. */
+    final Optional<String> methodName(BranchKey key) {
+        return jdbc
+                .query(
+                        "select name from " + table + " where " + KEY + " and coordinator = ? and name <> ''",
+                        (row, number) -> row.getString(1),
+                        with(key, owner.clusterOf(key)))
+                .stream()
+                .findFirst();
+    }
+
     /** Inserts a cancelled record unless the branch has one. */
     final void insertTombstone(BranchKey key) {
         jdbc.update(
-                "insert into " + table + " " + COLUMNS + " values (?, ?, ?, ?, '', 'cancelled', null, 0) " + ifAbsent(),
+                "insert into " + table + " " + COLUMNS
+                        + " select ?, ?, ?, ?, '', 'cancelled', null, 0 from (select 1) one_row where true" + durably()
+                        + " " + ifAbsent(),
                 with(key, owner.clusterOf(key)));
     }
 
@@ -156,9 +183,12 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
         }
     }
 
-    final void setTried(BranchKey key, @Nullable String result) {
+    /** Stores the end of a try; null {@code arguments} keep the stored ones. */
+    final void setTried(BranchKey key, @Nullable String arguments, @Nullable String result) {
         jdbc.update(
-                "update " + table + " set state = 'tried', result = ? where " + KEY,
+                "update " + table + " set state = 'tried', arguments = coalesce(?, arguments), result = ? where " + KEY
+                        + durably(),
+                arguments,
                 result,
                 key.transaction().value(),
                 key.branch().value(),
@@ -196,14 +226,15 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
 
     /** The query that locks a record from which the final state can be reached; a try without a result is never confirmed. */
     final String lockOpen(State end) {
-        return "select name, arguments, result from " + table + " where " + KEY + " and coordinator = ? and "
+        return "select name, arguments, result, (failures > 0 or " + age() + " > " + OVERDUE_MILLIS
+                + ") as overdue from " + table + " where " + KEY + " and coordinator = ? and "
                 + (end == State.CONFIRMED ? IS_TRIED : IS_OPEN) + " for update";
     }
 
     /** The update that closes a record. It drops the values, which may be personal data. */
     final String closeRow(State end) {
         return "update " + table + " set state = '" + end.text()
-                + "', arguments = null, result = null, last_error = null where " + KEY;
+                + "', arguments = null, result = null, last_error = null where " + KEY + durably();
     }
 
     /** The query for the fence's tombstone of a request; its parameters are a key's. */
@@ -221,7 +252,8 @@ abstract sealed class TccStore permits PostgresTccStore, MySqlTccStore {
     }
 
     static Call call(ResultSet row, int number) throws SQLException {
-        return new Call(row.getString("name"), row.getString("arguments"), row.getString("result"));
+        return new Call(
+                row.getString("name"), row.getString("arguments"), row.getString("result"), row.getBoolean("overdue"));
     }
 
     final String participant() {

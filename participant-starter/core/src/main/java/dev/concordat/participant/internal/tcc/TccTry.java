@@ -2,15 +2,19 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.TccCalls;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import dev.concordat.participant.spi.Enlistment;
+import java.util.Arrays;
+import java.util.List;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.DefaultTransactionDefinition;
+import org.springframework.util.ClassUtils;
 
 /** Runs one try in a global transaction. It votes {@code prepared} once its work and its record are committed. */
 final class TccTry {
@@ -43,15 +47,21 @@ final class TccTry {
     }
 
     @Nullable
-    Object run() throws Throwable {
+    Object run(TccThreadContext threadContext) throws Throwable {
         Object result;
         try {
             if (!database.isSupported()) {
                 throw refused("its database cannot store TCC records. Use PostgreSQL, MySQL or MariaDB");
             }
-            String arguments = values.writeArguments(method, call.getArguments());
+            StoredArguments arguments =
+                    new StoredArguments(values.writeArguments(method, call.getArguments()), threadContext.capture());
             guardIfLocked();
-            result = method.external() ? external(arguments) : local(arguments);
+            PersistenceContexts contexts = PersistenceContexts.suspend(call.getArguments());
+            try {
+                result = method.external() ? external(arguments, contexts) : local(arguments, contexts);
+            } finally {
+                contexts.resume();
+            }
         } catch (Throwable e) {
             if (!mayHaveCommitted) {
                 enlistment.rolledBack();
@@ -67,10 +77,10 @@ final class TccTry {
         return result;
     }
 
-    private @Nullable Object local(String arguments) throws Throwable {
+    private @Nullable Object local(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
         return database.<@Nullable Object, Throwable>asTry(definition(), status -> {
             insert(State.TRIED, arguments);
-            Object result = proceed(status);
+            Object result = proceed(status, arguments, contexts);
             // The method itself may have acquired the first lock.
             guardIfLocked();
             mayHaveCommitted = true;
@@ -79,7 +89,7 @@ final class TccTry {
     }
 
     /** The record's lock is held during the call, so that a cancel cannot run before the effect that it undoes. */
-    private @Nullable Object external(String arguments) throws Throwable {
+    private @Nullable Object external(StoredArguments arguments, PersistenceContexts contexts) throws Throwable {
         database.independently(TccDatabase.NEW, status -> {
             insert(State.TRYING, arguments);
             mayHaveCommitted = true;
@@ -90,8 +100,8 @@ final class TccTry {
                 throw refused("it was cancelled before its try began");
             }
             // Written first, so that its absence afterwards reveals a rollback by the database.
-            database.store().setTried(enlistment.branch(), null);
-            return proceed(status);
+            database.store().setTried(enlistment.branch(), null, null);
+            return proceed(status, arguments, contexts);
         });
     }
 
@@ -102,25 +112,49 @@ final class TccTry {
         }
     }
 
-    private void insert(State state, String arguments) {
+    private void insert(State state, StoredArguments arguments) {
+        String column = TccValues.limited(method, arguments.format());
 
-        if (!TccCalls.beginTry(() -> database.store().insert(enlistment, method.name(), state, arguments))) {
+        if (!TccCalls.beginTry(() -> database.store().insert(enlistment, method.name(), state, column))) {
             throw refused("it has already been cancelled or tried; this call is late or a duplicate");
         }
     }
 
-    private @Nullable Object proceed(TransactionStatus status) throws Throwable {
+    private @Nullable Object proceed(TransactionStatus status, StoredArguments before, PersistenceContexts contexts)
+            throws Throwable {
         Object result = TccCalls.run(enlistment.branch(), call::proceed);
-        if (method.storesResult()) {
+        boolean mutable = Arrays.stream(call.getArguments()).anyMatch(TccTry::isMutable);
+        if (mutable || method.storesResult()) {
             // JPA may assign ids and versions only at the flush.
             status.flush();
         }
         database.store().requireState(enlistment.branch(), State.TRIED);
-        if (method.storesResult()) {
-            database.store().setTried(enlistment.branch(), values.writeResult(method, result));
+        String changed = mutable ? changedArguments(before, contexts) : null;
+        if (changed != null || method.storesResult()) {
+            database.store().setTried(enlistment.branch(), changed, values.writeResult(method, result));
         }
         resource.scan().deferCallbacks(enlistment.branch());
         return result;
+    }
+
+    private static boolean isMutable(@Nullable Object value) {
+        return value != null && !(value instanceof String) && !ClassUtils.isPrimitiveWrapper(value.getClass());
+    }
+
+    /** Returns the arguments to store; null if the try has not changed them. */
+    private @Nullable String changedArguments(StoredArguments before, PersistenceContexts contexts) {
+        List<String> after = values.writeArguments(method, call.getArguments());
+        for (int i = 0; i < after.size(); i++) {
+            if (!after.get(i).equals(before.texts().get(i)) && contexts.isSuspended(call.getArguments()[i])) {
+                throw new IllegalStateException(
+                        "The TCC branch '" + method.name() + "' changed its argument '" + method.valueName(i)
+                                + "', which belongs to its caller's persistence context. That context has unsaved changes,"
+                                + " so the try cannot flush it. Pass the id, and load the entity in the try");
+            }
+        }
+        return after.equals(before.texts())
+                ? null
+                : TccValues.limited(method, new StoredArguments(after, before.context()).format());
     }
 
     private TransactionDefinition definition() {

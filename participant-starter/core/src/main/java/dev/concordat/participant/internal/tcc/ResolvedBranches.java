@@ -1,0 +1,27 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.ParticipantName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** Queries whether an operator has resolved a branch, and so has done the work of its handler. Thread-safe. */
+public record ResolvedBranches(Function<BranchKey, CoordinatorClient> coordinators, ParticipantName participant) {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** Returns empty if no coordinator responded. */
+    Optional<Boolean> isResolved(BranchKey branch) {
+        Inquiry inquiry =
+                new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
+        return coordinators
+                .apply(branch)
+                .outcomes(List.of(inquiry), TIMEOUT)
+                .map(response ->
+                        response.outcomes().stream().anyMatch(outcome -> Boolean.TRUE.equals(outcome.resolved())));
+    }
+}

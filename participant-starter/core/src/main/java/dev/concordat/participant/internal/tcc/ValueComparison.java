@@ -1,0 +1,201 @@
+package dev.concordat.participant.internal.tcc;
+
+import dev.concordat.participant.internal.context.PersistenceContexts;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
+import java.util.ArrayList;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.hibernate.Hibernate;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Compares a value with the copy that was read from its JSON. The application's classes are compared by their fields, because
+ * {@code equals} may be missing or compare only an id. Collections are compared by their elements, whatever their class.
+ */
+final class ValueComparison {
+
+    private static final Set<String> DEFAULTS = Set.of("0", "0.0", "false", "");
+
+    /** The values that are being compared, so that a cycle ends. */
+    private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
+
+    private ValueComparison() {}
+
+    /** Describes the first difference by its path from {@code name}. It omits the values, which may be personal data. */
+    static Optional<String> difference(String name, @Nullable Object value, @Nullable Object copy) {
+        return new ValueComparison().compare(name, value, copy);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Shared constants need no comparison.
+    private Optional<String> compare(String path, @Nullable Object value, @Nullable Object copy) {
+        if (value == copy) {
+            return Optional.empty();
+        }
+        if (value == null || copy == null) {
+            return arrives(path, copy == null ? "as null" : "with a value instead of null");
+        }
+        Object original = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
+        if (!ancestors.add(original)) {
+            return Optional.empty();
+        }
+        try {
+            return compareObjects(path, original, copy);
+        } finally {
+            ancestors.remove(original);
+        }
+    }
+
+    private Optional<String> compareObjects(String path, Object value, Object copy) {
+        if (value instanceof Map<?, ?> map && copy instanceof Map<?, ?> other) {
+            return map.keySet().equals(other.keySet())
+                    ? first(
+                            map.entrySet().stream(),
+                            entry -> compare(path + "[*]", entry.getValue(), other.get(entry.getKey())))
+                    : compareUnordered(path, map.entrySet(), other.entrySet());
+        }
+        if (value instanceof Map.Entry<?, ?> entry && copy instanceof Map.Entry<?, ?> other) {
+            return compare(path + ".key", entry.getKey(), other.getKey())
+                    .or(() -> compare(path + ".value", entry.getValue(), other.getValue()));
+        }
+        if (value instanceof Collection<?> elements && copy instanceof Collection<?> other) {
+            return copy instanceof Set
+                    ? compareUnordered(path, elements, other)
+                    : compareOrdered(path, elements.toArray(), other.toArray());
+        }
+        if (value instanceof Object[] elements && copy instanceof Object[] other) {
+            return compareOrdered(path, elements, other);
+        }
+        if (value instanceof Optional<?> optional && copy instanceof Optional<?> other) {
+            return compare(path, optional.orElse(null), other.orElse(null));
+        }
+        if (value instanceof AtomicReference<?> reference && copy instanceof AtomicReference<?> other) {
+            return compare(path, reference.get(), other.get());
+        }
+        boolean opaque = isOfJdk(value.getClass()) || value instanceof Enum;
+        if (opaque && isEqual(value, copy)) {
+            return Optional.empty();
+        }
+        if (value.getClass() != copy.getClass()) {
+            return arrives(
+                    path,
+                    "as " + copy.getClass().getTypeName() + " instead of "
+                            + value.getClass().getTypeName());
+        }
+        if (opaque) {
+            return arrives(path, DEFAULTS.contains(copy.toString()) ? "as '" + copy + "'" : "with another value");
+        }
+        List<Field> fields = new ArrayList<>();
+        ReflectionUtils.doWithFields(value.getClass(), fields::add, ValueComparison::holdsData);
+        return first(fields.stream(), field -> compareField(path, field, value, copy));
+    }
+
+    private Optional<String> compareField(String path, Field field, Object value, Object copy) {
+        // A transient field or a stored hash code is a cache, if equals agrees.
+        boolean mayBeCache = Modifier.isTransient(field.getModifiers())
+                || (ClassUtils.isAssignable(int.class, field.getType())
+                        && field.getName().toLowerCase(Locale.ROOT).contains("hash"));
+        return mayBeCache && value.equals(copy)
+                ? Optional.empty()
+                : compare(
+                        path + "." + field.getName(),
+                        ReflectionUtils.getField(field, value),
+                        ReflectionUtils.getField(field, copy));
+    }
+
+    private Optional<String> compareOrdered(String path, @Nullable Object[] elements, @Nullable Object[] copies) {
+        return compareSizes(path, elements.length, copies.length)
+                .or(() -> first(
+                        IntStream.range(0, elements.length).boxed(),
+                        i -> compare(path + "[" + i + "]", elements[i], copies[i])));
+    }
+
+    private Optional<String> compareUnordered(String path, Collection<?> elements, Collection<?> copies) {
+        Map<@Nullable Object, @Nullable Object> unmatched = new LinkedHashMap<>();
+        copies.forEach(copy -> unmatched.put(copy, copy));
+        return compareSizes(path, elements.size(), copies.size())
+                .or(() -> first(elements.stream(), element -> removeMatch(path + "[*]", element, unmatched)));
+    }
+
+    private Optional<String> removeMatch(
+            String path, @Nullable Object element, Map<@Nullable Object, @Nullable Object> unmatched) {
+        if (unmatched.containsKey(element)) {
+            return compare(path, element, unmatched.remove(element));
+        }
+        Optional<String> difference = arrives(path, "with another value");
+        for (Object candidate : unmatched.keySet()) {
+            difference = compare(path, element, candidate);
+            if (difference.isEmpty()) {
+                unmatched.remove(candidate);
+                break;
+            }
+        }
+        return difference;
+    }
+
+    private static Optional<String> compareSizes(String path, int size, int ofCopy) {
+        return size == ofCopy ? Optional.empty() : arrives(path, "with " + ofCopy + " elements instead of " + size);
+    }
+
+    private static boolean isEqual(Object value, Object copy) {
+        // In this direction, a Date equals the Timestamp that JPA puts in its place.
+        if (Objects.deepEquals(copy, value)) {
+            return true;
+        }
+        if (value.getClass() != copy.getClass() || value.getClass().isArray()) {
+            return false;
+        }
+        if (value instanceof Calendar calendar) {
+            return calendar.compareTo((Calendar) copy) == 0;
+        }
+        // Of the classes without equals, some hold data. The others are locks, formatters and the like.
+        boolean isData = value instanceof Number
+                || value instanceof CharSequence
+                || value instanceof AtomicBoolean
+                || value instanceof Pattern;
+        return ClassUtils.getMethod(value.getClass(), "equals", Object.class).getDeclaringClass() == Object.class
+                && (!isData || value.toString().equals(copy.toString()));
+    }
+
+    /** Excludes the fields of bytecode enhancement, and Spring Data's pending domain events. */
+    private static boolean holdsData(Field field) {
+        return !Modifier.isStatic(field.getModifiers())
+                && !field.isSynthetic()
+                && !field.getName().startsWith("$")
+                && !field.getName().startsWith("_persistence_")
+                && !isOfJdk(field.getDeclaringClass())
+                && !(Modifier.isTransient(field.getModifiers())
+                        && field.getDeclaringClass().getName().startsWith("org.springframework."))
+                && field.trySetAccessible();
+    }
+
+    private static boolean isOfJdk(Class<?> type) {
+        return type.getClassLoader() == null || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
+    }
+
+    private static <T extends @Nullable Object> Optional<String> first(
+            Stream<T> parts, Function<T, Optional<String>> comparison) {
+        return parts.map(comparison).flatMap(Optional::stream).findFirst();
+    }
+
+    private static Optional<String> arrives(String path, String how) {
+        return Optional.of(path + " would arrive " + how);
+    }
+}
