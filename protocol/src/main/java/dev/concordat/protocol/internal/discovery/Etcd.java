@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Etcd {
 
+    private static final int PRECONDITION_FAILED = 412;
     private static final String ROOT = "/services/";
     private static final System.Logger LOG = System.getLogger(Etcd.class.getName());
 
@@ -133,7 +134,8 @@ public final class Etcd {
                     .asString("");
         } catch (RegistryHttp.RejectedException rejected) {
             // The status differs by version.
-            if (!String.valueOf(rejected.getMessage()).contains("authentication is not enabled")) {
+            if (rejected.status() != PRECONDITION_FAILED
+                    && !String.valueOf(rejected.getMessage()).contains("authentication is not enabled")) {
                 throw rejected;
             }
             LOG.log(

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -29,11 +30,16 @@ public final class RegistryHttp {
     public static final class RejectedException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        RejectedException(URI url, HttpResponse<String> response) {
-            super(url + " returned " + response.statusCode() + " "
-                    + response.body()
-                            .substring(0, Math.min(MAX_SHOWN, response.body().length()))
-                            .strip());
+        private final int status;
+
+        RejectedException(URI url, int status, String body) {
+            super(url + " returned " + status + " "
+                    + body.substring(0, Math.min(MAX_SHOWN, body.length())).strip());
+            this.status = status;
+        }
+
+        int status() {
+            return status;
         }
     }
 
@@ -82,24 +88,44 @@ public final class RegistryHttp {
                             method,
                             HttpRequest.BodyPublishers.ofString(Json.wire().write(body)));
             headers.forEach(request::header);
-            HttpResponse<String> response;
+            Response response;
             try {
-                response = client().send(request.timeout(TIMEOUT).build(), HttpResponse.BodyHandlers.ofString());
+                response = exchange(request.timeout(TIMEOUT).build());
             } catch (IOException e) {
                 failure = new IOException("no response from " + url + ": " + e, e);
                 continue;
             }
             if (response.statusCode() > 500) {
-                failure = new RejectedException(url, response);
+                failure = new RejectedException(url, response.statusCode(), response.body());
                 continue;
             }
             preferred = index;
             if (response.statusCode() != 200) {
-                throw new RejectedException(url, response);
+                throw new RejectedException(url, response.statusCode(), response.body());
             }
             return response.body();
         }
         throw Objects.requireNonNull(failure);
+    }
+
+    private record Response(int statusCode, String body) {}
+
+    /** An error counts even without its body: etcd 3.4 appends trailers, on which the JDK's client fails if assertions are enabled. */
+    private Response exchange(HttpRequest request) throws IOException, InterruptedException {
+        AtomicInteger status = new AtomicInteger();
+        try {
+            String body = client().send(request, head -> {
+                        status.set(head.statusCode());
+                        return HttpResponse.BodyHandlers.ofString().apply(head);
+                    })
+                    .body();
+            return new Response(status.get(), body);
+        } catch (IOException e) {
+            if (status.get() < 400) {
+                throw e;
+            }
+            return new Response(status.get(), "with an unreadable body");
+        }
     }
 
     private synchronized HttpClient client() {

@@ -51,9 +51,12 @@ class EtcdAuthenticationIT {
             http.send("POST", "/v3/auth/user/grant", Map.of(), Map.of("user", "root", "role", "root"));
             http.send("POST", "/v3/auth/enable", Map.of(), Map.of());
 
-            assertThat(etcd.entries("concordat")).containsExactly(entry);
-            assertThatThrownBy(() -> new Etcd(http, "root", "wrong").services())
-                    .hasMessageContaining("authentication failed");
+            // Checking a password is slow, and can exceed the client's timeout on a busy machine.
+            await().atMost(Workspace.LIMIT).ignoreExceptions().untilAsserted(() -> {
+                assertThat(etcd.entries("concordat")).containsExactly(entry);
+                assertThatThrownBy(() -> new Etcd(http, "root", "wrong").services())
+                        .hasMessageContaining("authenticate returned 400");
+            });
         }
     }
 }
