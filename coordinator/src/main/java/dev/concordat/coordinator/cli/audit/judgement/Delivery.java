@@ -40,7 +40,8 @@ final class Delivery {
         if (branch.state().equals("resolved-by-operator")) {
             return new Words(
                     text,
-                    "An operator resolved it; the decision is executed when the participant queries the" + " outcome.");
+                    "An operator resolved it; the decision is executed when the participant queries the"
+                            + " outcome. No TCC handler runs.");
         }
         return new Words(
                         text,
