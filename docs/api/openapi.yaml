@@ -375,6 +375,86 @@ paths:
             application/problem+json:
               schema:
                 $ref: "#/components/schemas/Problem"
+  /v1/lock:
+    get:
+      tags:
+      - Locks
+      summary: "Show a lock, named in the query"
+      operationId: getLockByQuery
+      parameters:
+      - name: name
+        in: query
+        required: false
+        schema:
+          type: string
+      responses:
+        "200":
+          description: the lock
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LockView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+    put:
+      tags:
+      - Locks
+      summary: "Acquire or renew a timed lock, named in the query"
+      operationId: acquireLockByQuery
+      parameters:
+      - name: name
+        in: query
+        required: false
+        schema:
+          type: string
+      requestBody:
+        content:
+          application/json:
+            schema:
+              $ref: "#/components/schemas/TimedLockRequest"
+        required: true
+      responses:
+        "200":
+          description: the lock with its fencing token
+          content:
+            application/json:
+              schema:
+                $ref: "#/components/schemas/LockView"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
+    delete:
+      tags:
+      - Locks
+      summary: "Release a timed lock, named in the query"
+      operationId: releaseLockByQuery
+      parameters:
+      - name: name
+        in: query
+        required: false
+        schema:
+          type: string
+      - name: token
+        in: query
+        required: false
+        schema:
+          type: string
+      responses:
+        "204":
+          description: "released, or already free"
+        default:
+          description: a problem; its type ends in the slug
+          content:
+            application/problem+json:
+              schema:
+                $ref: "#/components/schemas/Problem"
   /v1/locks:
     get:
       tags:

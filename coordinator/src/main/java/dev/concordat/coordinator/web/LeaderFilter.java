@@ -55,7 +55,7 @@ final class LeaderFilter extends OncePerRequestFilter {
     protected boolean shouldNotFilter(HttpServletRequest request) {
         String path = request.getServletPath();
         boolean writes =
-                request.getMethod().equals("POST") || (!request.getMethod().equals("GET") && path.contains("/locks"));
+                request.getMethod().equals("POST") || (!request.getMethod().equals("GET") && path.contains("/lock"));
         return !writes || !path.startsWith("/v1/");
     }
 

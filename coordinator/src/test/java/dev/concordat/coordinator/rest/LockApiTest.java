@@ -289,6 +289,18 @@ class LockApiTest {
                 .isEqualTo(204);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/lock?name=a%2Fb+c%2F", "/v1/locks/a/b%20c/"})
+    void queryAndDecodedSlashesReachTheSameLock(String path) {
+        long token = token(as("shop", "PUT", path, "{\"holder\":\"h\",\"ttl\":\"1m\"}"));
+
+        assertThat(token(as("shop", "GET", new LockName("a/b c/").path(), null)))
+                .isEqualTo(token);
+        assertThat(as("bank", "GET", path, null).status()).isEqualTo(403);
+        as("shop", "DELETE", path + (path.contains("?") ? "&" : "?") + "token=" + token, null);
+        assertThat(as("shop", "GET", path, null).slug()).isEqualTo("lock-not-held");
+    }
+
     @Test
     void usualRequestsBypassSpringMvcAndOthersReachTheSameLock() {
         int before = node.handledByControllers();
