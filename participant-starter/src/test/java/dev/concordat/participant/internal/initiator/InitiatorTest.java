@@ -22,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -167,6 +169,23 @@ class InitiatorTest {
         assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
                 .isInstanceOf(UnknownOutcomeException.class);
         assertThat(asked()).containsExactly("commit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "413, too-large, too-large",
+        "401, unauthenticated, coordinator-rejected",
+        "403, forbidden, coordinator-rejected",
+        "400, invalid-request, coordinator-rejected"
+    })
+    void permanentRejectionIsNotReportedAsTransient(int status, String problem, String reason) {
+        coordinator.behave(request -> request.path().endsWith("/commit")
+                ? new StubCoordinator.Answer(status, "{\"type\":\"urn:concordat:problem:" + problem + "\"}")
+                : StubCoordinator.committing(request));
+
+        assertThatThrownBy(() -> initiator.complete(prepared(initiator.begin(OPTIONS))))
+                .isInstanceOfSatisfying(GlobalTransactionAbortedException.class, aborted -> assertThat(aborted.reason())
+                        .isEqualTo(reason));
     }
 
     @Test

@@ -118,8 +118,10 @@ public final class CoordinatorClient {
                         budget,
                         await);
         return isRefusedAsUnknown(reply, branches)
-                ? new CommitReply.NothingDecided("the coordinators do not support held branches: upgrade them"
-                        + " before the services, or set concordat.prepare=on-return")
+                ? new CommitReply.NothingDecided(
+                        CommitReply.NothingDecided.REJECTED,
+                        "the coordinators do not support held branches: upgrade them"
+                                + " before the services, or set concordat.prepare=on-return")
                 : CommitReply.of(reply, this::decision);
     }
 

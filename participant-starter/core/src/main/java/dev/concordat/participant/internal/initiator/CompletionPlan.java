@@ -87,7 +87,7 @@ public final class CompletionPlan {
         if (reply instanceof CommitReply.NothingDecided nothing) {
             // No other process has the branch list and the commit is not resent, so the transaction can no longer
             // commit.
-            AbortCause cause = new AbortCause("coordinator-unavailable", nothing.detail());
+            AbortCause cause = new AbortCause(nothing.reason(), nothing.detail());
             return new Step.Abort(new Conclusion.Abort(cause, branches, true));
         }
         if (reply instanceof CommitReply.Unknown unknown) {

@@ -13,6 +13,7 @@ import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.HeldEnlistment;
 import dev.concordat.participant.internal.request.CommitReply;
+import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.AbortReason;
 import dev.concordat.protocol.AwaitHeader;
 import dev.concordat.protocol.BranchId;
@@ -199,7 +200,9 @@ final class Initiator {
             reply = coordinators(scope)
                     .commit(scope.transaction(), branches, settings.decisionBudget(), scope.timeLeft(), !alone);
         } finally {
-            if (!AbortRetries.isDecision(reply)) {
+            boolean tooLarge = reply instanceof CommitReply.NothingDecided nothing
+                    && nothing.reason().equals(AbortHeader.TOO_LARGE);
+            if (!AbortRetries.isDecision(reply) && !tooLarge) {
                 clusters.get(scope.cluster()).failed();
             }
             if (reply instanceof CommitReply.Unknown) {

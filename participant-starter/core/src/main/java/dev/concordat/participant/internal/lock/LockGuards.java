@@ -3,9 +3,11 @@ package dev.concordat.participant.internal.lock;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.spi.CommitOutcome;
@@ -13,6 +15,7 @@ import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.spi.RollbackOutcome;
 import dev.concordat.participant.spi.VoteOutcome;
+import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
@@ -59,7 +62,7 @@ public final class LockGuards implements ParticipantResource {
     public void enlist(BranchKey guarded) {
         String id = guarded.branch().value() + SUFFIX;
         if (id.length() > BranchId.MAX_LENGTH) {
-            throw refused(guarded, "its id is too long. Flatten the call chain");
+            throw tooLarge(guarded, "its id is too long. Flatten the call chain");
         }
         LockClient.Reply reply = coordinators
                 .apply(guarded)
@@ -67,9 +70,19 @@ public final class LockGuards implements ParticipantResource {
                 .enlist(
                         guarded.transaction(),
                         new BranchRequest(id, participant.value(), Vote.PREPARED.wireName(), null));
+        if (reply.problem().equals(AbortHeader.TOO_LARGE)) {
+            throw tooLarge(guarded, reply.detail());
+        }
         if (!reply.isOk()) {
             throw refused(guarded, reply.problem() + ": " + reply.detail());
         }
+    }
+
+    private static BranchRefusedException tooLarge(BranchKey guarded, String detail) {
+        BranchScope.current().ifPresent(scope -> scope.branches()
+                .setFatal(new AbortCause(
+                        AbortHeader.TOO_LARGE, "a TCC try under a lock needs a second branch: " + detail)));
+        return refused(guarded, AbortHeader.TOO_LARGE + ": " + detail);
     }
 
     private static BranchRefusedException refused(BranchKey guarded, String reason) {

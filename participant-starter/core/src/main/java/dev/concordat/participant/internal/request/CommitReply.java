@@ -26,8 +26,24 @@ public sealed interface CommitReply {
         }
     }
 
-    /** This request has not caused a decision and never will. */
-    record NothingDecided(String detail) implements CommitReply {
+    /**
+     * This request has not caused a decision and never will.
+     *
+     * @param reason the abort reason to report
+     */
+    record NothingDecided(String reason, String detail) implements CommitReply {
+
+        /** The reason if a retry may succeed. */
+        public static final String UNAVAILABLE = "coordinator-unavailable";
+
+        /** The reason if a retry would be rejected too. */
+        public static final String REJECTED = "coordinator-rejected";
+
+        /** Creates the reply for a request that no coordinator accepted. */
+        public NothingDecided(String detail) {
+            this(UNAVAILABLE, detail);
+        }
+
         @Override
         public String toString() {
             return "not decided (" + detail + ")";

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.request;
 
+import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ProblemType;
 
 /**
@@ -36,6 +37,11 @@ public record DecisionAnswer(int status, String type, String phase, String reaso
         String said = status + " " + type + " " + detail;
         // A conflict means that the transaction was decided with other branches, and 410 that it may have been.
         boolean saysNothing = status == CONFLICT || status == GONE || !RequestResult.isOfACoordinator(type);
-        return saysNothing ? new CommitReply.Unknown(said) : new CommitReply.NothingDecided(said);
+        if (saysNothing) {
+            return new CommitReply.Unknown(said);
+        }
+        return slug.equals(AbortHeader.TOO_LARGE)
+                ? new CommitReply.NothingDecided(slug, detail + " A TCC try under a lock counts as two branches")
+                : new CommitReply.NothingDecided(CommitReply.NothingDecided.REJECTED, said);
     }
 }
