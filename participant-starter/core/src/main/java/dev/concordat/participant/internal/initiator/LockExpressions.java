@@ -10,6 +10,7 @@ import org.springframework.core.DefaultParameterNameDiscoverer;
 import org.springframework.core.ParameterNameDiscoverer;
 import org.springframework.expression.Expression;
 import org.springframework.expression.ExpressionException;
+import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.ObjectUtils;
 
@@ -22,8 +23,9 @@ record LockExpressions(Method method, List<Expression> expressions) {
     static LockExpressions parse(Method method, String[] texts) {
         SpelExpressionParser parser = new SpelExpressionParser();
         try {
-            return new LockExpressions(
-                    method, Stream.of(texts).map(parser::parseExpression).toList());
+            List<SpelExpression> parsed = Stream.of(texts).map(parser::parseRaw).toList();
+            parsed.forEach(expression -> LockNameParts.checkOperands(expression.getAST()));
+            return new LockExpressions(method, List.copyOf(parsed));
         } catch (ExpressionException e) {
             throw invalid(method, e.getMessage(), e);
         }
@@ -56,15 +58,12 @@ record LockExpressions(Method method, List<Expression> expressions) {
     }
 
     private Stream<String> names(@Nullable Object value) {
-        if (value == null) {
-            throw invalid(method, "a name is null", null);
-        }
         if (value instanceof Collection<?> several) {
             return several.stream().flatMap(this::names);
         }
         return ObjectUtils.isArray(value)
                 ? Stream.of(ObjectUtils.toObjectArray(value)).flatMap(this::names)
-                : Stream.of(value.toString());
+                : Stream.of(LockNameParts.name(value));
     }
 
     private static IllegalArgumentException invalid(

@@ -1,0 +1,93 @@
+package dev.concordat.participant.internal.initiator;
+
+import dev.concordat.protocol.LockName;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.DirectFieldAccessor;
+import org.springframework.expression.EvaluationException;
+import org.springframework.expression.TypedValue;
+import org.springframework.expression.spel.ExpressionState;
+import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.OpPlus;
+import org.springframework.expression.spel.ast.SpelNodeImpl;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
+
+/** Rejects values whose text does not identify what a lock guards. */
+final class LockNameParts {
+
+    /** The result of {@code Object.toString()}, also inside the text of another object. */
+    private static final Pattern DEFAULT_TEXT =
+            Pattern.compile("(\\[[BCDFIJSZ]|(?<![\\w$.])[\\w$.]++;?)@[0-9a-f]{1,8}(?![\\w.])");
+
+    private LockNameParts() {}
+
+    /** Makes each {@code +} check its operands. SpEL appends null as text, without calling any hook of the evaluation context. */
+    static void checkOperands(SpelNode node) {
+        for (int child = 0; child < node.getChildCount(); child++) {
+            checkOperands(node.getChild(child));
+        }
+        if (node instanceof OpPlus) {
+            SpelNodeImpl[] operands =
+                    (SpelNodeImpl[]) Objects.requireNonNull(new DirectFieldAccessor(node).getPropertyValue("children"));
+            Arrays.setAll(operands, index -> new CheckedOperand(operands[index]));
+        }
+    }
+
+    private static final class CheckedOperand extends SpelNodeImpl {
+
+        CheckedOperand(SpelNodeImpl operand) {
+            super(operand.getStartPosition(), operand.getEndPosition(), operand);
+        }
+
+        @Override
+        public TypedValue getValueInternal(ExpressionState state) {
+            TypedValue result = children[0].getValueInternal(state);
+            Object value = requireIdentifying(result.getValue(), toStringAST());
+            if (value instanceof Collection
+                    || (ObjectUtils.isArray(value) && !(value instanceof byte[] || value instanceof char[]))) {
+                throw new EvaluationException("appending the collection " + toStringAST()
+                        + " would lock none of its elements. Write #ids.!['customer:' + #this]");
+            }
+            return result;
+        }
+
+        @Override
+        public String toStringAST() {
+            return children[0].toStringAST();
+        }
+    }
+
+    /** Returns the text of a complete name. */
+    static String name(@Nullable Object value) {
+        String name = requireIdentifying(value, "a name").toString();
+        Matcher matcher = DEFAULT_TEXT.matcher(name);
+        while (name.length() <= LockName.MAX_LENGTH && matcher.find()) {
+            String type = matcher.group(1);
+            if (type.contains(".") ? type.endsWith(";") || ClassUtils.isPresent(type, null) : type.startsWith("[")) {
+                throw withoutText(type);
+            }
+        }
+        return name;
+    }
+
+    private static Object requireIdentifying(@Nullable Object value, String description) {
+        if (value == null || Optional.empty().equals(value)) {
+            throw new EvaluationException(description + " is null or empty, so unrelated calls would share one lock");
+        }
+        if (!ObjectUtils.isArray(value) && ObjectUtils.identityToString(value).equals(value.toString())) {
+            throw withoutText(value.getClass().getName());
+        }
+        return value;
+    }
+
+    private static EvaluationException withoutText(String type) {
+        return new EvaluationException(
+                type + " does not override toString(), so equal values would get different locks. Use its id");
+    }
+}
