@@ -11,6 +11,7 @@ import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -94,6 +95,28 @@ class DeferredCallbacksTest {
         public void afterCommit() {
             heard.add("sent by " + Thread.currentThread().getName());
         }
+    }
+
+    @Test
+    void callbacksOfTenThousandBranchesWait() {
+        List<BranchKey> keys = IntStream.rangeClosed(0, 10_000)
+                .mapToObj(number -> key("1." + number))
+                .toList();
+
+        for (BranchKey key : keys) {
+            local.next = key;
+            new TransactionTemplate(local)
+                    .executeWithoutResult(status ->
+                            TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                                @Override
+                                public void afterCommit() {
+                                    heard.add("committed");
+                                }
+                            }));
+        }
+
+        assertThat(keys.stream().filter(callbacks::waitFor).count()).isEqualTo(10_000);
+        assertThat(heard).isEmpty();
     }
 
     @Test

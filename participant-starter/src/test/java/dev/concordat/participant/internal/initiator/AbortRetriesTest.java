@@ -20,6 +20,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -116,6 +117,19 @@ class AbortRetriesTest {
 
         awaitAbortOf(current);
         assertThat(accepted).noneMatch(request -> request.path().contains(expired.value()));
+    }
+
+    @Test
+    void queueHoldsTenThousandAborts() {
+        coordinator.behave(StubCoordinator::refusing);
+        AbortRetries standard = new AbortRetries(client);
+
+        long queued = IntStream.rangeClosed(0, 10_000)
+                .filter(number -> standard.add(ids.next(), "failed", List.of(), Duration.ofHours(1)))
+                .count();
+        standard.close(Duration.ZERO);
+
+        assertThat(queued).isEqualTo(10_000);
     }
 
     @Test
