@@ -2,6 +2,7 @@ package dev.concordat.participant.autoconfigure;
 
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.TransactionLocks;
 import dev.concordat.participant.internal.context.WaitReporter;
 import dev.concordat.participant.internal.jdbc.token.JdbcFencingTokens;
@@ -43,9 +44,9 @@ class LockConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(DistributedLocks.class)
-    CoordinatorTimedLocks concordatDistributedLocks(ObjectProvider<CoordinatorClient> coordinators, Identity identity) {
+    CoordinatorTimedLocks concordatDistributedLocks(ObjectProvider<Clusters> clusters, Identity identity) {
         return new CoordinatorTimedLocks(
-                client(coordinators), identity.participant().value());
+                SingletonSupplier.of(() -> clusters.getObject())::obtain, identity.participant());
     }
 
     @Bean
@@ -74,8 +75,14 @@ class LockConfiguration {
 
         @Bean
         @ConditionalOnMissingBean(LockProvider.class)
-        ShedLockProvider concordatLockProvider(CoordinatorTimedLocks locks) {
-            return new ShedLockProvider(locks);
+        ShedLockProvider concordatLockProvider(
+                CoordinatorTimedLocks locks, LockProperties properties, Identity identity) {
+            return new ShedLockProvider(
+                    locks,
+                    switch (properties.schedulerScope()) {
+                        case SHARED -> "";
+                        case SERVICE -> identity.participant().value() + ":";
+                    });
         }
     }
 

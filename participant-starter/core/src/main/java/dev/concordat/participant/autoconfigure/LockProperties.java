@@ -9,8 +9,16 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param maxWait Maximum time that a transaction waits for its locks, unless the annotation or the call sets another.
  * @param ttl Time after which a lock of the LockRegistry ends if its holder stops renewing it.
+ * @param schedulerScope Scope of ShedLock's lock names: shared by all services, or per service.
  */
 @ConfigurationProperties("concordat.locks")
 record LockProperties(
         @DefaultValue("10s") Duration maxWait,
-        @DefaultValue("30s") Duration ttl) {}
+        @DefaultValue("30s") Duration ttl,
+        @DefaultValue("shared") SchedulerScope schedulerScope) {
+
+    enum SchedulerScope {
+        SHARED,
+        SERVICE
+    }
+}

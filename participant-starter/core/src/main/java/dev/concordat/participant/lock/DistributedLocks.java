@@ -15,7 +15,7 @@ public interface DistributedLocks {
     /**
      * Acquires a lock if it is free. Timed locks are not re-entrant.
      *
-     * @param ttl how long the lock lasts, at most the coordinators' {@code max-lifetime}
+     * @param ttl how long the lock lasts, at most the coordinators' {@code max-lock-ttl}
      */
     Optional<TimedLock> tryAcquire(String name, Duration ttl);
 

@@ -18,7 +18,12 @@ public interface TimedLock extends AutoCloseable {
      */
     boolean renew(Duration ttl);
 
-    /** Releases the lock. This has no effect if it has ended. If no coordinator responds, the lock ends with its time. */
+    /**
+     * Releases the lock, unless it has ended. If no coordinator responds, the lock ends with its time.
+     *
+     * <p>In a global transaction, the release takes effect when that has finished. The transaction aborts if the lock has
+     * already ended or cannot be kept.
+     */
     @Override
     void close();
 }

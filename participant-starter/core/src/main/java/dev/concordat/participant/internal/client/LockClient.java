@@ -12,12 +12,15 @@ import dev.concordat.protocol.WaitsResponse;
 import dev.concordat.protocol.internal.json.Json;
 import dev.concordat.protocol.internal.json.JsonException;
 import dev.concordat.protocol.internal.json.JsonValue;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the requests for locks and deadlock detection. Each of them may be repeated. Thread-safe. */
@@ -28,6 +31,9 @@ public final class LockClient {
 
     private static final Duration REPORT_BUDGET = Duration.ofSeconds(1);
     private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** Characters that may change a path, or make it invalid, when a proxy decodes them. */
+    private static final Pattern UNSAFE_IN_PATH = Pattern.compile("[^A-Za-z0-9:@._-]");
 
     private final CoordinatorTransport transport;
     private final Json json = Json.wire();
@@ -42,8 +48,9 @@ public final class LockClient {
      * @param problem the slug of the problem type; empty for a success, {@link #NO_RESPONSE} if no node responded
      * @param reason the abort reason of {@code transaction-aborted}
      * @param token the fencing token of a timed lock
+     * @param holder the holder of a timed lock
      */
-    public record Reply(String problem, String reason, String detail, long token) {
+    public record Reply(String problem, String reason, String detail, long token, String holder) {
 
         /** The request may or may not have taken effect. */
         public static final String NO_RESPONSE = "no-response";
@@ -69,18 +76,60 @@ public final class LockClient {
 
     /** Acquires a timed lock. */
     public Reply acquire(LockName name, String holder, Duration ttl, Duration maxWait) throws InterruptedException {
-        return put(name.path(), maxWait, left -> new TimedLockRequest(holder, ttl, null, left));
+        return at(name, path -> put(path, maxWait, left -> new TimedLockRequest(holder, ttl, null, left)));
     }
 
     /** Renews a timed lock. With its token, a late duplicate cannot acquire it again. */
     public Reply renew(LockName name, String holder, Duration ttl, long token) {
-        return reply(
-                transport.send("PUT", name.path(), json.write(new TimedLockRequest(holder, ttl, token, null)), BUDGET));
+        return at(
+                name,
+                path -> sendUninterruptibly("PUT", path, json.write(new TimedLockRequest(holder, ttl, token, null))));
     }
 
     /** Releases a timed lock. */
     public Reply release(LockName name, long token) {
-        return reply(transport.send("DELETE", name.path() + "?token=" + token, null, BUDGET));
+        return at(
+                name,
+                path -> sendUninterruptibly(
+                        "DELETE", path + (path.contains("?") ? "&" : "?") + "token=" + token, null));
+    }
+
+    /** Reads a lock. */
+    public Reply find(LockName name) {
+        return at(name, path -> reply(transport.send("GET", path, null, BUDGET)));
+    }
+
+    @FunctionalInterface
+    private interface Request<E extends Exception> {
+        Reply sendTo(String path) throws E;
+    }
+
+    /** Sends the name in the query if a proxy could alter it in the path. Older coordinators accept only the path. */
+    private static <E extends Exception> Reply at(LockName name, Request<E> request) throws E {
+        if (UNSAFE_IN_PATH.matcher(name.value()).find()) {
+            Reply reply = request.sendTo("/v1/lock?name=" + URLEncoder.encode(name.value(), StandardCharsets.UTF_8));
+            if (!reply.problem().equals("not-found")) {
+                return reply;
+            }
+        }
+        return request.sendTo(name.path());
+    }
+
+    /** A cancelled task must still be able to release its lock. */
+    private Reply sendUninterruptibly(String method, String path, @Nullable String body) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            RequestResult result = transport.send(method, path, body, BUDGET);
+            while (!(result instanceof RequestResult.Answered) && Thread.interrupted()) {
+                interrupted = true;
+                result = transport.send(method, path, body, BUDGET);
+            }
+            return reply(result);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /**
@@ -89,6 +138,10 @@ public final class LockClient {
      */
     private Reply put(String path, Duration maxWait, Function<@Nullable Duration, ?> request)
             throws InterruptedException {
+        // A request that is sent and then cancelled may still be granted.
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
         long end = System.nanoTime() + maxWait.toNanos();
         for (int turn = 0; ; turn++) {
             Duration left = Duration.ofMillis(Math.max(0, TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime())));
@@ -104,7 +157,7 @@ public final class LockClient {
 
     private Reply reply(RequestResult result) {
         if (!(result instanceof RequestResult.Answered answered)) {
-            return new Reply(Reply.NO_RESPONSE, "", result.toString(), 0);
+            return new Reply(Reply.NO_RESPONSE, "", result.toString(), 0, "");
         }
         try {
             JsonValue body = answered.body().isBlank() ? JsonValue.MISSING : json.tree(answered.body());
@@ -114,9 +167,10 @@ public final class LockClient {
                             : ProblemType.slugOf(body.path("type").asString("")),
                     body.path("reason").asString(""),
                     body.path("detail").asString(""),
-                    body.path("token").asLong(0));
+                    body.path("token").asLong(0),
+                    body.path("holder").asString(""));
         } catch (JsonException malformed) {
-            return new Reply(Reply.NO_RESPONSE, "", "the response is not JSON: " + malformed.getMessage(), 0);
+            return new Reply(Reply.NO_RESPONSE, "", "the response is not JSON: " + malformed.getMessage(), 0, "");
         }
     }
 

@@ -1,66 +1,105 @@
 package dev.concordat.participant.internal.lock;
 
-import dev.concordat.participant.internal.client.LockClient;
+import dev.concordat.participant.internal.cluster.Clusters;
+import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.dao.CannotAcquireLockException;
 
-/** Acquires timed locks at the coordinators. Thread-safe. */
-public final class CoordinatorTimedLocks implements DistributedLocks {
+/** Acquires timed locks at the default cluster. Thread-safe. */
+public final class CoordinatorTimedLocks implements DistributedLocks, AutoCloseable {
 
-    private static final Logger LOG = LoggerFactory.getLogger(CoordinatorTimedLocks.class);
-
-    private final Supplier<LockClient> client;
-    private final String application;
+    private final Grants grants;
+    private final AcquiredLock.Context context;
     private final Map<Acquirer, TimedLock> bound = new ConcurrentHashMap<>();
 
     private record Acquirer(String name, Thread thread) {}
 
-    /** Creates the locks of a service; {@code application} begins the holder names that operators see. */
-    public CoordinatorTimedLocks(Supplier<LockClient> client, String application) {
-        this.client = client;
-        this.application = application;
+    /** Creates the locks of a service; {@code participant} begins the holder names that operators see. */
+    public CoordinatorTimedLocks(Supplier<Clusters> clusters, ParticipantName participant) {
+        this.grants = new Grants(() -> clusters.get().defaultCluster().client().locks(), participant.value());
+        this.context = new AcquiredLock.Context(grants, new DeferredReleases(), () -> BranchScope.current()
+                .filter(scope -> !scope.isReadOnly())
+                .map(scope -> new TransactionWatch(
+                        scope, clusters.get().get(scope.cluster()).client(), participant)));
     }
 
     @Override
     public Optional<TimedLock> tryAcquire(String name, Duration ttl) {
+        return acquire(new LockName(name), ttl).map(TimedLock.class::cast);
+    }
+
+    @Override
+    public Optional<TimedLock> tryAcquire(String name, Duration ttl, Duration maxWait) throws InterruptedException {
+        return acquire(new LockName(name), ttl, maxWait).map(TimedLock.class::cast);
+    }
+
+    Optional<AcquiredLock> acquire(LockName name, Duration ttl) {
         try {
-            return tryAcquire(name, ttl, Duration.ZERO);
+            return acquire(name, ttl, Duration.ZERO);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotAcquireLockException("Interrupted while requesting the lock " + name, e);
         }
     }
 
-    @Override
-    public Optional<TimedLock> tryAcquire(String name, Duration ttl, Duration maxWait) throws InterruptedException {
-        LockName lock = new LockName(name);
-        String holder = newHolder();
-        return granted(lock, holder, client.get().acquire(lock, holder, ttl, maxWait));
+    private Optional<AcquiredLock> acquire(LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
+        TransactionWatch transaction = context.current().get().orElse(null);
+        return transaction == null
+                ? request(name, ttl, maxWait).map(grant -> new AcquiredLock(name, grant, ttl, null, context))
+                : acquireIn(transaction, name, ttl, maxWait);
     }
 
-    /** A repeated request has the same holder and so gets the same grant. No other request may have it. */
-    private String newHolder() {
-        return application + ":" + UUID.randomUUID();
+    private Optional<Grant> request(LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
+        return grants.acquire(
+                name, ttl, maxWait.toMillis() > 0 ? maxWait : context.releases().expectedWait(name));
     }
 
-    private Optional<TimedLock> granted(LockName lock, String holder, LockClient.Reply reply) {
-        if (reply.isOk()) {
-            return Optional.of(new Grant(lock, holder, reply.token()));
-        }
-        if (reply.problem().equals("lock-held")) {
+    /** The mutex comes first, so that a request never queues for a lock that its own transaction is going to keep. */
+    private Optional<AcquiredLock> acquireIn(
+            TransactionWatch transaction, LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
+        long begin = System.nanoTime();
+        TransactionId id = transaction.scope().transaction();
+        Grant mutex = grants.acquire(AuxiliaryLocks.mutex(id, name), Collections.max(List.of(ttl, maxWait)), maxWait)
+                .orElse(null);
+        if (mutex == null) {
             return Optional.empty();
         }
-        throw LockFailures.of(lock, reply);
+        Optional<Grant> grant = Optional.empty();
+        Optional<AcquiredLock> lock = Optional.empty();
+        try {
+            grant = grants.isHeld(AuxiliaryLocks.marker(id, name))
+                    ? Optional.of(mutex)
+                    : request(name, ttl, maxWait.minusNanos(System.nanoTime() - begin));
+            if (grant.isPresent()) {
+                transaction.register();
+                if (!maxWait.isZero()) {
+                    mutex.renew(ttl);
+                }
+                lock = Optional.of(
+                        new AcquiredLock(name, grant.get(), ttl, new AcquiredLock.Origin(transaction, mutex), context));
+            }
+            return lock;
+        } finally {
+            if (lock.isEmpty()) {
+                grant.ifPresent(Grant::release);
+                mutex.release();
+            }
+        }
+    }
+
+    Optional<String> foreignHolder(LockName name) {
+        return grants.foreignHolder(name);
     }
 
     @Override
@@ -69,56 +108,14 @@ public final class CoordinatorTimedLocks implements DistributedLocks {
     }
 
     /** Makes the lock {@linkplain #current current} for this thread, until the result is run on any thread. */
-    Runnable bind(TimedLock lock) {
-        Acquirer acquirer = new Acquirer(lock.name(), Thread.currentThread());
+    Runnable bind(String name, TimedLock lock) {
+        Acquirer acquirer = new Acquirer(name, Thread.currentThread());
         bound.put(acquirer, lock);
         return () -> bound.remove(acquirer, lock);
     }
 
-    private final class Grant implements TimedLock {
-
-        private final LockName lock;
-        private final String holder;
-        private final long token;
-
-        Grant(LockName lock, String holder, long token) {
-            this.lock = lock;
-            this.holder = holder;
-            this.token = token;
-        }
-
-        @Override
-        public String name() {
-            return lock.value();
-        }
-
-        @Override
-        public long token() {
-            return token;
-        }
-
-        @Override
-        public boolean renew(Duration ttl) {
-            LockClient.Reply reply = client.get().renew(lock, holder, ttl, token);
-            if (!reply.isOk() && !hasEnded(reply)) {
-                throw LockFailures.of(lock, reply);
-            }
-            return reply.isOk();
-        }
-
-        @Override
-        public void close() {
-            LockClient.Reply reply = client.get().release(lock, token);
-            if (!reply.isOk() && !hasEnded(reply)) {
-                LOG.warn(
-                        "Could not release a lock, which ends when its time is over, lock={}, problem={}",
-                        lock,
-                        reply.detail());
-            }
-        }
-
-        private static boolean hasEnded(LockClient.Reply reply) {
-            return reply.problem().equals("lock-held") || reply.problem().equals("lock-lost");
-        }
+    @Override
+    public void close() {
+        context.releases().close();
     }
 }

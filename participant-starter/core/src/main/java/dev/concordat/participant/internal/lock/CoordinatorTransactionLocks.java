@@ -50,6 +50,11 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
             throw new IllegalTransactionStateException("Transaction " + scope.transaction()
                     + " has ended in this service, so it cannot acquire the lock " + locks);
         }
+        request(scope, locks, maxWait);
+    }
+
+    /** Requests the locks at this instance's cluster, which must be that of the transaction. */
+    void request(BranchScope scope, List<String> locks, @Nullable Duration maxWait) {
         // The request begins the transaction at the coordinators even if it fails.
         scope.branches().requireDecision();
         Duration wait = Collections.min(List.of(Objects.requireNonNullElse(maxWait, defaultWait), scope.timeLeft()));

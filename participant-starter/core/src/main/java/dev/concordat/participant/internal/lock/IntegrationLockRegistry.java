@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.lock;
 import dev.concordat.protocol.LockName;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.locks.Lock;
 import org.springframework.integration.support.locks.LockRegistry;
 
@@ -12,21 +11,21 @@ import org.springframework.integration.support.locks.LockRegistry;
 public final class IntegrationLockRegistry implements LockRegistry, AutoCloseable {
 
     private final RenewedLock.Shared shared;
+    private final Duration ttl;
 
     /** Creates a registry whose locks are renewed while they are held, and end {@code ttl} after their holder died. */
     public IntegrationLockRegistry(CoordinatorTimedLocks locks, Duration ttl) {
-        ScheduledThreadPoolExecutor renewals = new ScheduledThreadPoolExecutor(2, task -> {
-            Thread thread = new Thread(null, task, "concordat-lock-renewal", 0, false);
-            thread.setDaemon(true);
-            return thread;
-        });
-        renewals.setRemoveOnCancelPolicy(true);
-        this.shared = new RenewedLock.Shared(locks, ttl, renewals, new ConcurrentHashMap<>());
+        this.ttl = ttl;
+        this.shared = new RenewedLock.Shared(
+                locks,
+                LockThreads.create("concordat-lock-renewal", 2),
+                new ConcurrentHashMap<>(),
+                new ConcurrentHashMap<>());
     }
 
     @Override
     public Lock obtain(Object key) {
-        return new RenewedLock(new LockName(key.toString()).value(), shared);
+        return DistributedLockAdapter.adapt(new RenewedLock(new LockName(key.toString()).value(), ttl, shared));
     }
 
     @Override

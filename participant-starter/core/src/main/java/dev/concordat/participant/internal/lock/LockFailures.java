@@ -10,6 +10,16 @@ final class LockFailures {
 
     private LockFailures() {}
 
+    /** The coordinators rejected a value of the request, such as a ttl above their limit. */
+    static final class InvalidRequest extends InvalidDataAccessApiUsageException {
+
+        private static final long serialVersionUID = 1L;
+
+        InvalidRequest(String message) {
+            super(message);
+        }
+    }
+
     static DataAccessException of(Object locks, LockClient.Reply reply) {
         String failed = "The request for the lock " + locks + " failed: ";
         return switch (reply.problem()) {
@@ -17,7 +27,9 @@ final class LockFailures {
                 new TransientDataAccessResourceException(
                         failed + reply.detail() + ". Locks need a quorum of coordinators at feature level 6 or higher");
             case "not-found" ->
-                new InvalidDataAccessApiUsageException(failed + "the coordinators do not support locks. Upgrade them");
+                new InvalidDataAccessApiUsageException(failed
+                        + "the coordinators do not support locks, or not this name behind a proxy. Upgrade them");
+            case "invalid-request" -> new InvalidRequest(failed + reply.detail() + " (invalid-request)");
             default -> new InvalidDataAccessApiUsageException(failed + reply.detail() + " (" + reply.problem() + ")");
         };
     }

@@ -4,94 +4,56 @@ import dev.concordat.participant.lock.TimedLock;
 import java.time.Duration;
 import java.util.ConcurrentModificationException;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** A re-entrant {@link Lock} on a timed lock, which is renewed in the background until it is unlocked. Thread-safe. */
-record RenewedLock(String name, Shared shared) implements Lock {
-
-    private static final Logger LOG = LoggerFactory.getLogger(RenewedLock.class);
+/**
+ * A re-entrant {@link Lock} on a timed lock, which is renewed in the background until it is unlocked. Every operation of the
+ * holder checks that the lock is still held. If not, {@code tryLock} returns false, and {@code lock} and {@code unlock} throw
+ * {@link ConcurrentModificationException}, the exception of Spring Integration's own registries. Thread-safe.
+ */
+record RenewedLock(String name, Duration ttl, Shared shared) implements Lock {
 
     /** The longest wait of one request. A longer wait joins the queue again. */
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
-    /** The state of all locks of a registry. */
+    /**
+     * The state of all locks of a registry.
+     *
+     * @param lost the acquisitions that were lost and not yet unlocked. They do not prevent a new one, because Spring
+     *     Integration's leader election never unlocks them
+     */
     record Shared(
             CoordinatorTimedLocks locks,
-            Duration ttl,
             ScheduledExecutorService renewals,
-            Map<Owner, Holding> holdings) {}
+            Map<Owner, RenewedHold> holds,
+            Map<Owner, Integer> lost) {}
 
     record Owner(String name, Thread thread) {}
 
-    /** One thread's hold. Only that thread uses {@code count}. */
-    static final class Holding {
-
-        private final TimedLock lock;
-        private final Runnable unbind;
-        private final Future<?> renewal;
-        private final AtomicBoolean lost = new AtomicBoolean();
-        private volatile long renewedAt = System.nanoTime();
-        private int count = 1;
-
-        Holding(TimedLock lock, Shared shared) {
-            this.lock = lock;
-            this.unbind = shared.locks().bind(lock);
-            long period = Math.max(1, shared.ttl().toMillis() / 3);
-            this.renewal = shared.renewals()
-                    .scheduleWithFixedDelay(() -> renew(shared.ttl()), period, period, TimeUnit.MILLISECONDS);
-        }
-
-        private void renew(Duration ttl) {
-            try {
-                long begin = System.nanoTime();
-                if (!lost.get() && lock.renew(ttl)) {
-                    renewedAt = begin;
-                } else {
-                    lost.set(true);
-                }
-            } catch (RuntimeException e) {
-                LOG.warn("Could not renew a lock, retrying, lock={}", lock.name(), e);
-            }
-        }
+    RenewedLock withTtl(Duration other) {
+        return new RenewedLock(name, other, shared);
     }
 
     @Override
     public void lock() {
-        boolean interrupted = false;
-        try {
-            while (true) {
-                try {
-                    lockInterruptibly();
-                    return;
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
+        if (!LockThreads.uninterruptibly(() -> tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS))) {
+            throw lost();
         }
     }
 
     @Override
     public void lockInterruptibly() throws InterruptedException {
-        while (!tryLock(LONGEST_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
-            LOG.debug("Still waiting for a lock, lock={}", name);
+        if (!tryLock(Long.MAX_VALUE, TimeUnit.NANOSECONDS)) {
+            throw lost();
         }
     }
 
     @Override
     public boolean tryLock() {
-        return reenter() || hold(shared.locks().tryAcquire(name, shared.ttl()));
+        return LockThreads.uninterruptibly(() -> tryLock(0, TimeUnit.NANOSECONDS));
     }
 
     @Override
@@ -99,56 +61,68 @@ record RenewedLock(String name, Shared shared) implements Lock {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
+        RenewedHold hold = shared.holds().get(owner());
+        if (hold == null) {
+            return acquire(Math.max(0, unit.toNanos(time)));
+        }
+        if (!verify(hold)) {
+            return false;
+        }
+        hold.count++;
+        return true;
+    }
+
+    private boolean acquire(long nanos) throws InterruptedException {
         long begin = System.nanoTime();
-        long left = unit.toNanos(time);
+        long left = nanos;
         do {
-            Duration wait = Duration.ofNanos(Math.min(Math.max(0, left), LONGEST_WAIT.toNanos()));
-            if (reenter() || hold(shared.locks().tryAcquire(name, shared.ttl(), wait))) {
+            TimedLock lock = shared.locks()
+                    .tryAcquire(name, ttl, Duration.ofNanos(Math.min(left, LONGEST_WAIT.toNanos())))
+                    .orElse(null);
+            if (lock != null) {
+                shared.holds()
+                        .put(owner(), new RenewedHold(lock, ttl, shared.locks().bind(name, lock), shared.renewals()));
                 return true;
             }
-            left = unit.toNanos(time) - (System.nanoTime() - begin);
-        } while (time > 0 && left > 0);
+            left = nanos - (System.nanoTime() - begin);
+        } while (left > 0);
         return false;
     }
 
-    private boolean reenter() {
-        Holding holding = shared.holdings().get(owner());
-        if (holding != null) {
-            holding.count++;
-        }
-        return holding != null;
-    }
-
-    private boolean hold(Optional<TimedLock> acquired) {
-        acquired.ifPresent(lock -> shared.holdings().put(owner(), new Holding(lock, shared)));
-        return acquired.isPresent();
-    }
-
-    /**
-     * Releases the lock.
-     *
-     * @throws ConcurrentModificationException if the lock ended meanwhile, as Spring Integration's own registries do
-     */
     @Override
     public void unlock() {
-        Holding holding = shared.holdings().get(owner());
-        if (holding == null) {
-            throw new IllegalMonitorStateException("This thread does not hold the lock " + name);
-        }
-        if (--holding.count > 0) {
+        RenewedHold hold = shared.holds().get(owner());
+        if (hold != null && verify(hold)) {
+            if (--hold.count == 0) {
+                release(hold);
+            }
             return;
         }
-        shared.holdings().remove(owner());
-        holding.renewal.cancel(false);
-        holding.unbind.run();
-        // Read before the release, after which a renewal that is in flight fails too.
-        boolean wasLost = holding.lost.get()
-                || System.nanoTime() - holding.renewedAt > shared.ttl().toNanos();
-        holding.lock.close();
-        if (wasLost) {
-            throw new ConcurrentModificationException(
-                    "The lock " + name + " ended while it was held, because it could not be renewed in time");
+        if (!shared.lost().containsKey(owner())) {
+            throw new IllegalMonitorStateException("This thread does not hold the lock " + name);
         }
+        shared.lost().computeIfPresent(owner(), (owner, count) -> count == 1 ? null : count - 1);
+        throw lost();
+    }
+
+    /** Returns whether the lock is still held, and otherwise records the loss. */
+    private boolean verify(RenewedHold hold) {
+        if (hold.renew()) {
+            return true;
+        }
+        shared.lost().merge(owner(), hold.count, Integer::sum);
+        release(hold);
+        return false;
+    }
+
+    private void release(RenewedHold hold) {
+        shared.holds().remove(owner());
+        hold.release();
+    }
+
+    private ConcurrentModificationException lost() {
+        return new ConcurrentModificationException("The lock " + name
+                + " ended while it was held, because it could not be renewed in time or an operator released it");
     }
 
     private Owner owner() {

@@ -1,0 +1,141 @@
+package dev.concordat.participant.internal.lock;
+
+import dev.concordat.protocol.LockName;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a released timed lock until its global transaction has finished. One thread at a time may advance it. */
+final class DeferredRelease {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DeferredRelease.class);
+
+    /** How long the lock outlasts the transaction's deadline if this process dies, for phase two and recovery. */
+    private static final Duration MARGIN = Duration.ofSeconds(15);
+
+    private static final Duration RENEWAL_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration PHASE_TWO = Duration.ofSeconds(5);
+
+    private final LockName name;
+    private final Grant grant;
+    private final Grants grants;
+    private final TransactionWatch transaction;
+    private final long notBefore;
+    private Duration longestTtl;
+    private long renewedAt;
+    private @Nullable Grant marker;
+    private boolean finished;
+    private volatile @Nullable Long expectedAt;
+
+    DeferredRelease(LockName name, Grant grant, Duration delay, Grants grants, TransactionWatch transaction) {
+        this.name = name;
+        this.grant = grant;
+        this.grants = grants;
+        this.transaction = transaction;
+        this.notBefore = System.nanoTime() + delay.toNanos();
+        this.renewedAt = System.nanoTime() - RENEWAL_INTERVAL.toNanos();
+        this.longestTtl = wantedTtl();
+    }
+
+    LockName name() {
+        return name;
+    }
+
+    /** Extends the lock and lets the transaction acquire it again. Returns false if the lock has ended. */
+    boolean begin() throws InterruptedException {
+        if (!renew()) {
+            return false;
+        }
+        // During lockAtLeastFor, not even the same transaction may acquire it.
+        if (delay().toMillis() <= 0) {
+            marker = grants.acquire(
+                            AuxiliaryLocks.marker(transaction.scope().transaction(), name), ttl(), Duration.ZERO)
+                    .orElse(null);
+        }
+        return true;
+    }
+
+    /** Renews or releases the lock, and returns whether it has ended. With {@code mayWait}, blocks until the next renewal is due. */
+    boolean advance(boolean mayWait) throws InterruptedException {
+        if (System.nanoTime() - renewedAt >= interval().toNanos() && !renew()) {
+            LOG.warn(
+                    "A lock ended before its deferred release, lock={}, transaction={}",
+                    name,
+                    transaction.scope().transaction());
+            Optional.ofNullable(marker).ifPresent(Grant::release);
+            return true;
+        }
+        finished = finished || (mayWait ? transaction.awaitFinish(interval()) : transaction.hasFinished());
+        return finished && release(mayWait ? interval() : Duration.ZERO);
+    }
+
+    private boolean release(Duration maxWait) throws InterruptedException {
+        if (marker == null) {
+            grant.releaseAfter(delay());
+            return true;
+        }
+        // A thread that acquired the lock again may hold it beyond the transaction.
+        Optional<Grant> mutex =
+                grants.acquire(AuxiliaryLocks.mutex(transaction.scope().transaction(), name), ttl(), maxWait);
+        if (mutex.isPresent()) {
+            marker.release();
+            grant.release();
+            mutex.get().release();
+        }
+        return mutex.isPresent();
+    }
+
+    /** Returns how long to wait for a release that is imminent, because the transaction was just decided. Thread-safe. */
+    Duration expectedWait() {
+        Long at = expectedAt;
+        if (at == null) {
+            if (delay().toMillis() > 0 || !transaction.isDecided()) {
+                return Duration.ZERO;
+            }
+            at = System.nanoTime() + PHASE_TWO.toNanos();
+            expectedAt = at;
+        }
+        return Duration.ofNanos(Math.max(0, at - System.nanoTime()));
+    }
+
+    private boolean renew() {
+        long begin = System.nanoTime();
+        try {
+            if (!grant.renew(ttl())) {
+                return false;
+            }
+        } catch (LockFailures.InvalidRequest tooLong) {
+            // The coordinators limit the ttl, and do not publish their limit.
+            if (ttl().toSeconds() == 0) {
+                throw tooLong;
+            }
+            longestTtl = ttl().dividedBy(2);
+            return renew();
+        }
+        if (marker != null) {
+            marker.renew(ttl());
+        }
+        renewedAt = begin;
+        return true;
+    }
+
+    Duration interval() {
+        return Collections.min(List.of(RENEWAL_INTERVAL, ttl().dividedBy(3)));
+    }
+
+    private Duration ttl() {
+        return Duration.ofMillis(Math.min(wantedTtl().toMillis(), longestTtl.toMillis()));
+    }
+
+    private Duration wantedTtl() {
+        return Collections.max(List.of(transaction.scope().timeLeft().plus(MARGIN), delay()));
+    }
+
+    private Duration delay() {
+        return Duration.ofNanos(notBefore - System.nanoTime());
+    }
+}

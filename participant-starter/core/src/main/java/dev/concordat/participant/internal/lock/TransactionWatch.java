@@ -1,0 +1,76 @@
+package dev.concordat.participant.internal.lock;
+
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.participant.internal.client.CoordinatorClient;
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.protocol.Inquiry;
+import dev.concordat.protocol.LockName;
+import dev.concordat.protocol.Outcome;
+import dev.concordat.protocol.ParticipantName;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Observes the end of a global transaction, which needs neither its ownership nor a branch in it. Thread-safe. */
+final class TransactionWatch {
+
+    private static final Duration BUDGET = Duration.ofSeconds(2);
+
+    private final BranchScope scope;
+    private final CoordinatorClient cluster;
+    private final ParticipantName participant;
+    private final Grants grants;
+    private final LockName completion;
+
+    TransactionWatch(BranchScope scope, CoordinatorClient cluster, ParticipantName participant) {
+        this.scope = scope;
+        this.cluster = cluster;
+        this.participant = participant;
+        this.grants = new Grants(cluster::locks, participant.value());
+        this.completion = AuxiliaryLocks.completion(scope.transaction());
+    }
+
+    BranchScope scope() {
+        return scope;
+    }
+
+    /** Whether work can still join the transaction in this scope. */
+    boolean isOpen() {
+        return !scope.branches().isSealed();
+    }
+
+    /** Acquires the completion lock. A sealed scope does not, because it can no longer make the initiator request a decision. */
+    void register() {
+        if (isOpen()) {
+            new CoordinatorTransactionLocks(cluster::locks, participant, Duration.ZERO)
+                    .request(scope, List.of(completion.value()), null);
+            scope.branches().markLocked();
+        }
+    }
+
+    boolean hasFinished() {
+        return !grants.isHeld(completion);
+    }
+
+    /** Returns whether the transaction has finished within the time. */
+    boolean awaitFinish(Duration maxWait) throws InterruptedException {
+        Optional<Grant> free = grants.acquire(completion, BUDGET, maxWait);
+        free.ifPresent(Grant::release);
+        return free.isPresent();
+    }
+
+    /** Whether the transaction is known to be decided. */
+    boolean isDecided() {
+        Inquiry inquiry = new Inquiry(scope.transaction().value(), "1", null, participant.value());
+        return cluster.outcomes(List.of(inquiry), BUDGET).stream()
+                .flatMap(response -> response.outcomes().stream())
+                .anyMatch(found -> Outcome.fromWire(found.outcome()) != Outcome.PENDING);
+    }
+
+    /** Aborts the transaction, unless it has already left this scope. */
+    void abort(String reason, String detail) {
+        if (isOpen()) {
+            scope.branches().setFatal(new AbortCause(reason, detail));
+        }
+    }
+}
