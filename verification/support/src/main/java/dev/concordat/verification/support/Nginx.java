@@ -46,6 +46,11 @@ public final class Nginx implements AutoCloseable {
      * @throws IllegalStateException if nginx is not installed or does not start
      */
     public static Nginx start(String host, List<URI> upstreams, Path log) {
+        return start(host, upstreams, log, "");
+    }
+
+    /** Starts nginx with a path in {@code proxy_pass}. Unless that is empty, nginx decodes and normalizes the paths of requests. */
+    public static Nginx start(String host, List<URI> upstreams, Path log, String path) {
         Path executable = executable().orElseThrow(() -> new IllegalStateException("nginx is not installed"));
         URI url = URI.create("http://" + host + ":" + Ports.free());
         try {
@@ -55,7 +60,7 @@ public final class Nginx implements AutoCloseable {
             }
             Path directory = Files.createTempDirectory("concordat-nginx-");
             Nginx nginx = new Nginx(url, ProcessLeash.around(directory));
-            Path file = Files.writeString(directory.resolve("nginx.conf"), configuration(servers, address(url)));
+            Path file = Files.writeString(directory.resolve("nginx.conf"), configuration(servers, address(url), path));
             Files.createDirectories(log.toAbsolutePath().getParent());
             Process process = new ProcessBuilder(executable.toString(), "-p", directory + "/", "-c", file.toString())
                     .redirectErrorStream(true)
@@ -83,7 +88,7 @@ public final class Nginx implements AutoCloseable {
     }
 
     /** A single process, so that killing it leaves no worker behind. */
-    private static String configuration(CharSequence servers, String listen) {
+    private static String configuration(CharSequence servers, String listen, String path) {
         return """
                 daemon off;
                 master_process off;
@@ -101,12 +106,12 @@ public final class Nginx implements AutoCloseable {
                   server {
                     listen %s;
                     location / {
-                      proxy_pass http://backend;
+                      proxy_pass http://backend%s;
                       proxy_set_header Host $http_host;
                     }
                   }
                 }
-                """.formatted(servers, listen);
+                """.formatted(servers, listen, path);
     }
 
     private static Optional<Path> executable() {
