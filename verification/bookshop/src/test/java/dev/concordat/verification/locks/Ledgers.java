@@ -64,7 +64,7 @@ final class Ledgers implements AutoCloseable {
         settings.put("concordat.locks.max-wait", "1m");
         settings.put("concordat.timeout", "2m");
         settings.putAll(further);
-        return Applications.start(settings, Ledger.class);
+        return Applications.start(settings, Ledger.class, LockedCounter.class);
     }
 
     /** Returns an account that no other test uses. */

@@ -110,7 +110,7 @@ class LockedTccIT {
                     }
                 }))
                 .isInstanceOf(GlobalTransactionAbortedException.class)
-                .hasMessageContaining("too-large");
+                .hasMessageContaining("aborted (too-large)");
 
         assertNextHolderSees(0, 0);
     }

@@ -5,6 +5,7 @@ import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessLeash;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Creates further clusters beside the {@linkplain Site shared} one. */
@@ -13,15 +14,16 @@ public final class SingleNodeCluster {
     private SingleNodeCluster() {}
 
     /** Starts the only node of a cluster, without waiting until it is ready. */
-    public static JavaProcess start(String id, Path data, ProcessLeash leash) {
+    public static JavaProcess start(String id, Path data, ProcessLeash leash, String... further) {
         int port = Ports.free();
         String url = "http://127.0.0.1:" + port;
-        List<String> arguments = List.of(
+        List<String> arguments = new ArrayList<>(List.of(
                 "--server.port=" + port,
                 "--concordat.url=" + url,
                 "--concordat.cluster-id=" + id,
                 "--concordat.raft.address=127.0.0.1:" + Ports.free(),
-                "--concordat.data-dir=" + data.resolve("cluster-" + id));
+                "--concordat.data-dir=" + data.resolve("cluster-" + id)));
+        arguments.addAll(List.of(further));
         JavaProcess node = new JavaProcess(
                 Site.coordinator("cluster-" + id, arguments, URI.create(url)),
                 Path.of("target/site-logs", "cluster-" + id + "-" + port + ".log"),
