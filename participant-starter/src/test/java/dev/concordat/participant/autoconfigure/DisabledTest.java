@@ -41,7 +41,7 @@ class DisabledTest {
 
     @Test
     void noLibraryLoadsTheStarterAsAService() throws IOException {
-        String core = NoDatabaseFilter.class
+        String core = NoDatabaseAutoConfiguration.class
                 .getProtectionDomain()
                 .getCodeSource()
                 .getLocation()

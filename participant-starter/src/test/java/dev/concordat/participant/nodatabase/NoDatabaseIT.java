@@ -17,14 +17,14 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs an initiator in a JVM that has only Spring MVC, RestClient, the starter and their dependencies. */
+/** Runs an initiator in a JVM that has only Spring MVC, RestClient, an unused JDBC driver, the starter and their dependencies. */
 class NoDatabaseIT {
 
     private static final Pattern JARS =
             Pattern.compile("(concordat-(protocol|db-migrations|participant-core|spring-boot-starter)"
                     + "|spring-(core|beans|context|aop|expression|web|webmvc|jdbc|tx)"
                     + "|spring-boot(-(autoconfigure|jdbc|sql|transaction|persistence|webmvc|servlet|web-server|tomcat|restclient"
-                    + "|http-client|http-converter|jackson))?|tomcat-embed-core|HikariCP|jackson-(core|databind|annotations)"
+                    + "|http-client|http-converter|jackson))?|tomcat-embed-core|HikariCP|postgresql|jackson-(core|databind|annotations)"
                     + "|micrometer-(observation|commons)|logback-(core|classic)|slf4j-api|commons-logging"
                     + "|jakarta.annotation-api|jspecify)-\\d.*\\.jar");
 

@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
 /** Auto-configures the participant: all beans that concern the databases. */
 @AutoConfiguration(
         after = ConcordatAutoConfiguration.class,
-        afterName = {NoDatabaseFilter.BOOT_4_DATA_SOURCE, NoDatabaseFilter.BOOT_3_DATA_SOURCE})
+        afterName = {NoDatabaseAutoConfiguration.BOOT_4_DATA_SOURCE, NoDatabaseAutoConfiguration.BOOT_3_DATA_SOURCE})
 @ConditionalOnProperty(name = "concordat.enabled", matchIfMissing = true)
 @Conditional(OnDataSource.class)
 @EnableConfigurationProperties(CallbackProperties.class)
