@@ -16,8 +16,10 @@ import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import javax.sql.DataSource;
 import net.javacrumbs.shedlock.core.LockConfiguration;
+import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -25,6 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.batch.core.BatchStatus;
 import org.springframework.batch.core.job.JobExecution;
@@ -32,18 +35,23 @@ import org.springframework.batch.core.job.builder.JobBuilder;
 import org.springframework.batch.core.job.parameters.JobParameters;
 import org.springframework.batch.core.repository.JobRepository;
 import org.springframework.batch.core.repository.support.JdbcJobRepositoryFactoryBean;
+import org.springframework.batch.core.step.Step;
 import org.springframework.batch.core.step.builder.StepBuilder;
 import org.springframework.batch.infrastructure.item.ExecutionContext;
+import org.springframework.batch.infrastructure.item.support.ListItemReader;
 import org.springframework.batch.infrastructure.repeat.RepeatStatus;
 import org.springframework.batch.infrastructure.support.transaction.ResourcelessTransactionManager;
 import org.springframework.core.io.ClassPathResource;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.datasource.init.ResourceDatabasePopulator;
 import org.springframework.session.Session;
 import org.springframework.session.SessionRepository;
 import org.springframework.session.jdbc.JdbcIndexedSessionRepository;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.support.TransactionOperations;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests libraries that run their own local transactions in the application's database. */
@@ -79,6 +87,7 @@ class InfrastructureIT {
     @BeforeEach
     void clear() {
         app.clear();
+        app.execute("delete from shedlock");
         coordinator.reset();
     }
 
@@ -123,6 +132,74 @@ class InfrastructureIT {
         });
 
         assertThat(app.prepared()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false,false", "false,true", "true,false", "true,true"})
+    void schedulerLockWithItsOwnTransactionManagerIsIndependent(boolean inLocalTransaction, boolean lazy)
+            throws Exception {
+        JdbcTemplateLockProvider locks = new JdbcTemplateLockProvider(JdbcTemplateLockProvider.Configuration.builder()
+                .withJdbcTemplate(new JdbcTemplate(lazy ? new LazyConnectionDataSourceProxy(dataSource) : dataSource))
+                .usingDbTime()
+                .build());
+        LockConfiguration hourly = new LockConfiguration(Instant.now(), "hourly", Duration.ofHours(1), Duration.ZERO);
+        TransactionOperations around = inLocalTransaction ? required : TransactionOperations.withoutTransaction();
+
+        journeys.run(() -> around.executeWithoutResult(status -> {
+            notes.write("before");
+            SimpleLock lock = locks.lock(hourly).orElseThrow();
+            assertThat(app.query("select name from shedlock")).containsExactly("hourly");
+            notes.write("branch");
+            lock.unlock();
+        }));
+
+        assertThat(app.prepared()).hasSize(inLocalTransaction ? 1 : 2);
+        assertThat(app.notes()).isEmpty();
+        assertThat(locks.lock(hourly)).isPresent();
+    }
+
+    @Test
+    void listedClassWithItsOwnTransactionManagerIsIndependentUnlessItJoins() throws Exception {
+        TransactionTemplate own = new TransactionTemplate(new DataSourceTransactionManager(dataSource));
+        RateLimits ownLimits = new RateLimits(dataSource, own);
+
+        journeys.run(() -> {
+            ownLimits.inTemplate("begun");
+            own.executeWithoutResult(status -> ownLimits.inTemplate("joined"));
+        });
+
+        assertThat(app.notes()).containsExactly("begun");
+        assertThat(app.prepared()).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void batchJobInAGlobalTransactionFailsWithTheCauseAndTheRemedy(boolean chunks) throws Exception {
+        JobRepository jobs = jobRepository();
+        String name = "inside-" + chunks;
+        JobParameters none = new JobParameters();
+        JobExecution execution =
+                jobs.createJobExecution(jobs.createJobInstance(name, none), none, new ExecutionContext());
+        StepBuilder builder = new StepBuilder("step", jobs);
+        Step step = chunks
+                ? builder.<String, String>chunk(1)
+                        .transactionManager(manager)
+                        .reader(new ListItemReader<>(List.of("a", "b")))
+                        .writer(items -> items.forEach(notes::write))
+                        .build()
+                : builder.tasklet((contribution, chunk) -> RepeatStatus.FINISHED, manager)
+                        .build();
+
+        assertThatThrownBy(() -> journeys.run(
+                        () -> new JobBuilder(name, jobs).start(step).build().execute(execution)))
+                .hasMessageContainingAll("Spring Batch", "REQUIRES_NEW");
+
+        assertThat(execution.getAllFailureExceptions()).singleElement().satisfies(failure -> assertThat(failure)
+                .hasStackTraceContaining("a Spring Batch job cannot run"));
+        assertThat(requireNonNull(jobs.getJobExecution(execution.getId())).getStatus())
+                .isEqualTo(BatchStatus.FAILED);
+        assertThat(app.prepared()).isEmpty();
+        assertThat(app.notes()).isEmpty();
     }
 
     private JobRepository jobRepository() throws Exception {

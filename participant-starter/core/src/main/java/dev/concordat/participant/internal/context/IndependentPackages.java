@@ -4,6 +4,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.springframework.transaction.TransactionManager;
+import org.springframework.transaction.support.TransactionOperations;
+import org.springframework.util.ClassUtils;
 
 /**
  * Recognizes local transactions of infrastructure libraries, which commit independently of the global transaction. As branches,
@@ -23,6 +26,12 @@ public final class IndependentPackages {
             "org.springframework.security.web.authentication.rememberme.JdbcTokenRepositoryImpl",
             "net.javacrumbs.shedlock.provider",
             "io.github.bucket4j.postgresql");
+
+    /** Never joins a transaction, so a connection is its own even if a lazy proxy fetches it only for the first statement. */
+    private static final String SHEDLOCK = "net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateStorageAccessor";
+
+    private static final boolean SHEDLOCK_PRESENT =
+            ClassUtils.isPresent(SHEDLOCK, IndependentPackages.class.getClassLoader());
 
     /** Frames between the code that uses a database and the starter. */
     private static final List<String> PLUMBING = List.of(
@@ -78,20 +87,29 @@ public final class IndependentPackages {
 
     /** Whether the nearest caller outside the data access frameworks is listed. */
     public boolean isCaller() {
-        return isNearest(plumbing::get);
+        return isNearest(plumbing::get, packages);
     }
 
-    /** Whether the nearest caller that is not of the given kind is listed. No framework may be in between. */
-    public boolean isDirectCallerOf(Class<?> kind) {
-        return isNearest(type -> type == IndependentPackages.class || kind.isAssignableFrom(type));
+    /**
+     * Whether listed code requests the connection that is being acquired from a source of this type: directly, or by beginning a transaction with a
+     * manager or template, which need not be beans.
+     */
+    public boolean acquiresConnectionFrom(Class<?> source) {
+        return isNearest(
+                        type -> type == IndependentPackages.class
+                                || source.isAssignableFrom(type)
+                                || TransactionManager.class.isAssignableFrom(type)
+                                || TransactionOperations.class.isAssignableFrom(type),
+                        packages)
+                || (SHEDLOCK_PRESENT && isNearest(plumbing::get, List.of(SHEDLOCK)));
     }
 
-    private boolean isNearest(Predicate<Class<?>> skipped) {
+    private boolean isNearest(Predicate<Class<?>> skipped, List<String> names) {
         return stack.walk(frames -> frames.limit(MAX_FRAMES)
                 .<Class<?>>map(StackWalker.StackFrame::getDeclaringClass)
                 .filter(skipped.negate())
                 .findFirst()
-                .filter(type -> isIn(packages, type.getName()))
+                .filter(type -> isIn(names, type.getName()))
                 .isPresent());
     }
 

@@ -64,7 +64,7 @@ public final class EnlistingDataSource extends DelegatingDataSource {
         }
         EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, again);
         if (BranchScope.current().isPresent()
-                && enlistment.independentPackages().isDirectCallerOf(DataSource.class)) {
+                && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
             enlisting.belongsToIndependentCode();
         }
         return enlisting;

@@ -66,6 +66,9 @@ abstract class LocalBranch {
 
     /** Inspects SQL that is about to be executed; {@code sql} is null if the text is unknown. */
     void uses(@Nullable String sql) throws SQLException {
+        if (sql != null) {
+            BatchSteps.check(scope, sql);
+        }
         transaction.work().uses(sql);
     }
 
