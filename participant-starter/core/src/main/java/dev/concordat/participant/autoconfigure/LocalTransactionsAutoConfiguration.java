@@ -6,6 +6,7 @@ import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.initiator.AnnotationPlacement;
 import dev.concordat.participant.internal.initiator.RequiresNewPostProcessor;
+import dev.concordat.participant.internal.jdbc.SharedJpaConnections;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceChain;
 import dev.concordat.participant.internal.jdbc.datasource.HeldDataSources;
 import jakarta.persistence.EntityManagerFactory;
@@ -48,6 +49,9 @@ class LocalTransactionsAutoConfiguration {
             public Object postProcessBeforeInitialization(Object bean, String name) {
                 if (bean instanceof ConfigurableTransactionManager manager) {
                     boolean queues = !(bean instanceof DataSourceTransactionManager);
+                    if (queues) {
+                        manager.addListener(new SharedJpaConnections(independent));
+                    }
                     manager.addListener(new LocalTransactions(() -> takesPart(bean), queues, independent));
                     if (queues
                             && PersistenceContexts.HIBERNATE
