@@ -107,6 +107,18 @@ class SessionSwitchIT {
     }
 
     @Test
+    void rollsBackTheFormerSessionAfterASwitchInsideABranch() throws SQLException {
+        connection.setAutoCommit(false);
+        Bench.execute(connection, INSERT);
+        wrapper.switchTo(reader);
+
+        connection.rollback();
+
+        writer.commit();
+        assertThat(bench.notes()).isEmpty();
+    }
+
+    @Test
     void refusesAStatementThatWasCreatedInTheFormerSession() throws SQLException {
         try (Statement statement = connection.createStatement()) {
             connection.setReadOnly(true);

@@ -121,7 +121,12 @@ public final class LocalMySql implements MySqlServer {
     }
 
     /** Restarts the stopped or killed server with the same data and port, and waits until it accepts connections. */
-    public synchronized void restart() {
+    public void restart() {
+        restartWith();
+    }
+
+    /** As {@link #restart}, with further options for this run. */
+    public synchronized void restartWith(String... further) {
         if (isAlive()) {
             throw new IllegalStateException("the server is running");
         }
@@ -137,6 +142,7 @@ public final class LocalMySql implements MySqlServer {
                         ? List.of("--loose-skip-ssl")
                         : List.of("--mysqlx=off", "--tls-version=", "--log-bin-trust-function-creators"));
         arguments.addAll(options);
+        arguments.addAll(List.of(further));
         try {
             server = run(isMariaDb() ? "mariadbd" : "mysqld", arguments);
             awaitConnection(server);

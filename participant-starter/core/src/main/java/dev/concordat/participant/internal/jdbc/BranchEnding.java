@@ -89,7 +89,6 @@ final class BranchEnding implements OpenBranch.Voting {
     private Step carryOut(Step step, PreparePlan plan, Connection connection, Duration timeLeft) throws SQLException {
         if (step instanceof Step.LookForWrites) {
             if (!start.driver().isSessionOf(connection)) {
-                start.driver().rollBack();
                 throw Refusals.sessionSwitched(start.key().transaction());
             }
             return plan.looked(

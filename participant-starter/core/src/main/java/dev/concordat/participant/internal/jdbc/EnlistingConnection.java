@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalTransactions;
 import dev.concordat.participant.internal.context.TccCalls;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.lang.reflect.InvocationTargetException;
@@ -105,11 +106,12 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
                 || guard.driver().state() == DriverView.State.FAILED;
         boolean written = unseen && hasWritten(own);
         giveAway();
-        if (unseen) {
-            // Otherwise the pool would turn auto-commit back on, which commits.
-            own.rollback();
+        try (own) {
+            if (unseen) {
+                // Otherwise the pool would turn auto-commit back on, which commits.
+                Connections.cleanUp(own, own::rollback);
+            }
         }
-        own.close();
         if (written) {
             BranchScope scope = BranchScope.current().orElseThrow();
             scope.branches().setRollbackOnly("unseen-work", "a write used the unwrapped driver connection");
@@ -187,8 +189,7 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
             return;
         }
         current.scope().branches().setRollbackOnly("vote-refused", "the driver switched its physical connection");
-        began.rollBack();
-        enlistment.driver(delegate()).rollBack();
+        current.transaction().work().rollBack(delegate());
         throw Refusals.sessionSwitched(current.key().transaction());
     }
 
@@ -438,8 +439,13 @@ final class EnlistingConnection extends WatchedConnection implements ConnectionP
 
     @Override
     public void abort(Executor executor) throws SQLException {
+        boolean inOwnBranch = branch instanceof EarlyBranch;
         lost();
-        delegate().abort(executor);
+        if (inOwnBranch) {
+            Connections.discard(delegate());
+        } else {
+            delegate().abort(executor);
+        }
     }
 
     private void lost() throws SQLException {

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -123,12 +124,12 @@ final class HeldConnection {
     /** Aborts the connection, which rolls back the transaction unless it was prepared. */
     private void abort() {
         givenBack = true;
+        Connections.discard(connection);
         try {
-            connection.abort(Runnable::run);
             connection.close();
         } catch (SQLException e) {
             LOG.debug(
-                    "Could not abort a connection, transaction={}, branch={}",
+                    "Could not close a discarded connection, transaction={}, branch={}",
                     transaction.key().transaction(),
                     transaction.key().branch(),
                     e);

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -90,7 +91,7 @@ final class SessionGuard {
     void off() throws SQLException {
         followSession();
         if (readOnly != null) {
-            readOnly.off();
+            Connections.cleanUp(connection, readOnly::off);
         }
     }
 
@@ -113,9 +114,11 @@ final class SessionGuard {
             return;
         }
         if (readOnly.isOn() && !connection.getAutoCommit()) {
-            connection.rollback();
-            connection.setAutoCommit(true);
+            Connections.cleanUp(connection, () -> {
+                connection.rollback();
+                connection.setAutoCommit(true);
+            });
         }
-        readOnly.offOrAbort();
+        off();
     }
 }

@@ -3,7 +3,6 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import static dev.concordat.participant.internal.jdbc.PooledService.newKey;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -115,9 +114,9 @@ class XaCrashIT {
         assertThatThrownBy(() -> bench.branch(newKey("1"), () -> {
                     bench.write("before");
                     assertThatThrownBy(() -> bench.write("locked")).hasMessageContaining("lock-timeout");
-                    var unused = catchThrowable(() -> bench.write("after"));
+                    bench.write("after");
                 }))
-                .hasMessageContaining("rolled it back");
+                .hasMessageContainingAll("rolled it back", "innodb_rollback_on_timeout");
 
         assertThat(bench.inDoubt()).containsExactly(holder);
         eventually(Order.ABORT, holder, AbortResult.DONE);

@@ -1,12 +1,7 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.mockito.ArgumentMatchers.any;
-import static org.mockito.ArgumentMatchers.anyString;
-import static org.mockito.Mockito.doThrow;
 import static org.mockito.Mockito.mock;
-import static org.mockito.Mockito.never;
 import static org.mockito.Mockito.verify;
 import static org.mockito.Mockito.when;
 
@@ -80,23 +75,6 @@ class PostgresReadOnlySessionTest {
         unseen.on();
 
         verify(statement).execute(ON);
-    }
-
-    @Test
-    void connectionStuckInReadOnlyModeIsAborted() throws SQLException {
-        Connection broken = mock();
-        Statement statement = mock();
-        when(broken.createStatement()).thenReturn(statement);
-        PostgresReadOnlySession left =
-                new PostgresReadOnlySession(broken, new PostgresDriver(broken, new PostgresRules()));
-        left.offOrAbort();
-        verify(broken, never()).createStatement();
-        left.on();
-        doThrow(new SQLException("gone", "08006")).when(statement).execute(anyString());
-
-        assertThatThrownBy(left::offOrAbort).hasMessage("gone");
-
-        verify(broken).abort(any());
     }
 
     @Test

@@ -33,6 +33,11 @@ public interface Dialect {
     /** Returns the view of the connection's current session. Sends nothing. */
     DriverView driver(Connection connection) throws SQLException;
 
+    /** Closes the physical connection for good, even while another thread uses it. */
+    default void abort(Connection connection) throws SQLException {
+        connection.abort(Runnable::run);
+    }
+
     /** Returns the branches of one database. The connections must be in auto-commit mode and never bound to a branch. */
     BranchStore branches(DataSource phaseTwo);
 

@@ -27,9 +27,6 @@ public interface ReadOnlySession {
     /** As {@link #off}, after a driver wrapper has switched to another session. The setting belongs to the old one. */
     void offInFormerSession() throws SQLException;
 
-    /** As {@link #off}, but aborts the connection on failure, because it must not return to its pool. */
-    void offOrAbort() throws SQLException;
-
     /** Called after {@link Connection#setReadOnly}, which some drivers implement with the same session setting. */
     default void driverModeChanged() throws SQLException {}
 }

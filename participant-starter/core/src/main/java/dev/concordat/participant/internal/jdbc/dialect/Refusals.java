@@ -43,9 +43,10 @@ public final class Refusals {
     public static BranchRefusedException sessionSwitched(TransactionId transaction) {
         return new BranchRefusedException(
                 transaction,
-                "the JDBC driver switched to another physical connection while a local transaction or a statement was"
-                        + " in use, so the work cannot be prepared as one branch. Let the driver switch only between"
-                        + " local transactions, and create statements after calling setReadOnly",
+                "the JDBC driver reconnected or switched to another physical connection while a local transaction or a statement was"
+                        + " in use, so the work cannot be prepared as one branch. After a lost connection, try again in a new global"
+                        + " transaction. Otherwise let the driver switch only between local transactions, and create statements after"
+                        + " calling setReadOnly",
                 null);
     }
 

@@ -93,7 +93,8 @@ final class MySqlBranchStore implements BranchStore {
 
     private PhaseTwoPlan.Effect finish(String command, Gid gid) {
         try {
-            database.jdbc().execute(command + Xid.of(gid, database.schema()).sql());
+            String sql = command + Xid.of(gid, database.schema()).sql();
+            database.writeOnPrimary(connection -> MySqlDatabase.execute(connection, sql));
             return PhaseTwoPlan.Effect.DONE;
         } catch (DataAccessException e) {
             return switch (MySqlErrors.of(e)) {
@@ -120,8 +121,7 @@ final class MySqlBranchStore implements BranchStore {
             return Optional.of("a transaction that XA RECOVER does not list holds the fence row of this branch."
                     + " If that lasts, restart the database server, which then lists it again");
         }
-        String readOnly = database.jdbc().queryForObject("select @@read_only", String.class);
-        return MySqlMetadata.isOn(String.valueOf(readOnly))
+        return Boolean.TRUE.equals(database.jdbc().execute(MySqlDatabase::isReplica))
                 ? Optional.of("the database is read-only, so it may be a replica")
                 : Optional.empty();
     }

@@ -1,6 +1,8 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
+import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,6 +13,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.core.ConnectionCallback;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.core.RowMapper;
 import org.springframework.jdbc.core.StatementCallback;
@@ -20,6 +23,11 @@ final class MySqlDatabase {
 
     static final String IDENTITY = "concordat_identity";
 
+    /** Whether the server counts as a replica. Each variable is a number or, in some versions of MariaDB, a word. */
+    static final String IS_REPLICA =
+            "concat(@@read_only) not in ('0', 'OFF') or concat(@@innodb_read_only) not in ('0', 'OFF')";
+
+    private final Sessions sessions = new Sessions();
     private final DataSource dataSource;
     private final JdbcTemplate jdbc;
     private final AtomicReference<@Nullable Facts> facts = new AtomicReference<>();
@@ -87,9 +95,38 @@ final class MySqlDatabase {
                 return rows;
             } finally {
                 // The level lasts until a transaction ends, and the query may not have begun one.
-                statement.execute("rollback");
+                Connections.cleanUp(statement.getConnection(), () -> statement.execute("rollback"));
             }
         }));
+    }
+
+    /** Statements that change the database. */
+    @FunctionalInterface
+    interface Write {
+        void execute(Connection connection) throws SQLException;
+    }
+
+    /**
+     * Executes a write unless the connection leads to a replica, which is checked once per session. A replica lists its
+     * primary's prepared branches and lets a privileged user finish them, after which the two servers would differ.
+     */
+    void writeOnPrimary(Write write) {
+        jdbc.execute((ConnectionCallback<Boolean>) connection -> {
+            Sessions.Session session = sessions.of(PhysicalConnection.find(connection));
+            if (!session.onPrimary && isReplica(connection)) {
+                throw new SQLException("The database is a read-only replica", SqlStates.READ_ONLY_TRANSACTION);
+            }
+            session.onPrimary = true;
+            write.execute(connection);
+            return true;
+        });
+    }
+
+    static boolean isReplica(Connection connection) throws SQLException {
+        try (Statement statement = connection.createStatement();
+                ResultSet row = statement.executeQuery("select " + IS_REPLICA)) {
+            return row.next() && row.getBoolean(1);
+        }
     }
 
     /** Sends a statement that is not DML. */

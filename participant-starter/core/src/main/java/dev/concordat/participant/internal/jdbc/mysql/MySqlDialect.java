@@ -49,6 +49,19 @@ public final class MySqlDialect implements Dialect {
         return new MySqlDriverView(physical, sessions.of(physical), rules);
     }
 
+    /** Not every pool's wrapper supports abort. After an abort alone, a connection to several hosts would reconnect. */
+    @Override
+    public void abort(Connection connection) throws SQLException {
+        PhysicalConnection physical = PhysicalConnection.find(connection);
+        if (physical == null) {
+            connection.abort(Runnable::run);
+            return;
+        }
+        try (Connection driver = physical.connection()) {
+            driver.abort(Runnable::run);
+        }
+    }
+
     @Override
     public BranchStore branches(DataSource phaseTwo) {
         return new MySqlBranchStore(new MySqlDatabase(phaseTwo));

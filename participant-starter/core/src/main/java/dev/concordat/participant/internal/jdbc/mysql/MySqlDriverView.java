@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -31,6 +32,10 @@ final class MySqlDriverView implements DriverView {
     /** Returns the server's id of the session. */
     long id() {
         return id;
+    }
+
+    boolean replaysTransactions() {
+        return physical != null && physical.replaysTransactions();
     }
 
     /** The server refuses everything that would end an XA transaction, so the session of a branch counts as open. */
@@ -79,9 +84,9 @@ final class MySqlDriverView implements DriverView {
     public void rollBack() throws SQLException {
         Connection connection = physical();
         if (connection != null && session.inBranch) {
-            connection.abort(Runnable::run);
+            Connections.discard(connection);
         } else if (connection != null && !connection.getAutoCommit()) {
-            connection.rollback();
+            Connections.cleanUp(connection, connection::rollback);
         }
     }
 

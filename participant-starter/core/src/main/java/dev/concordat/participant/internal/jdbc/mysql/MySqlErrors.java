@@ -60,7 +60,12 @@ final class MySqlErrors {
 
     /** Whether the server has rolled back the whole transaction. Any other error undoes only its statement. */
     static boolean hasRolledBack(SQLException e) {
-        return ROLLS_BACK.contains(of(e));
+        return ROLLS_BACK.contains(of(e)) || isInXaState(e, "ROLLBACK ONLY");
+    }
+
+    /** Whether a statement was rejected in this state of the XA transaction. The server does not translate its name. */
+    static boolean isInXaState(SQLException e, String state) {
+        return of(e) == XA_WRONG_STATE && String.valueOf(e.getMessage()).contains(state);
     }
 
     /** Whether an error of the statements that prepare a branch proves that it is not prepared. */

@@ -2,7 +2,9 @@ package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.AgedRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -53,9 +55,10 @@ final class MySqlFence implements FenceStore {
         long seconds = Math.max(1, LockTimeouts.seconds(lockTimeout));
         try {
             if (database.isMariaDb()) {
-                database.jdbc().update("set statement innodb_lock_wait_timeout = " + seconds + " for " + sql);
+                database.writeOnPrimary(connection -> MySqlDatabase.update(
+                        connection, "set statement innodb_lock_wait_timeout = " + seconds + " for " + sql));
             } else {
-                database.jdbc().execute((ConnectionCallback<Boolean>) connection -> insert(connection, sql, seconds));
+                database.writeOnPrimary(connection -> insert(connection, sql, seconds));
             }
             return true;
         } catch (DataAccessException e) {
@@ -66,16 +69,17 @@ final class MySqlFence implements FenceStore {
         }
     }
 
-    private static boolean insert(Connection connection, String sql, long seconds) throws SQLException {
+    private static void insert(Connection connection, String sql, long seconds) throws SQLException {
         MySqlDatabase.execute(
                 connection,
                 "set @concordat_wait = @@session.innodb_lock_wait_timeout, session innodb_lock_wait_timeout = "
                         + seconds);
         try {
             MySqlDatabase.update(connection, sql);
-            return true;
         } finally {
-            MySqlDatabase.execute(connection, "set session innodb_lock_wait_timeout = @concordat_wait");
+            Connections.cleanUp(
+                    connection,
+                    () -> MySqlDatabase.execute(connection, "set session innodb_lock_wait_timeout = @concordat_wait"));
         }
     }
 
@@ -140,7 +144,7 @@ final class MySqlFence implements FenceStore {
                 connection.commit();
                 return deleted;
             } catch (SQLException e) {
-                connection.rollback();
+                Connections.cleanUp(connection, connection::rollback);
                 throw e;
             } finally {
                 connection.setAutoCommit(true);

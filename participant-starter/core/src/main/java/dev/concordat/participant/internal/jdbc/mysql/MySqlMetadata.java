@@ -25,7 +25,7 @@ final class MySqlMetadata {
     /** The last part of a UUID is constant for a server process, and differs between containers with the same host name. */
     private static final String LOGIN =
             "select concat_ws('/', @@hostname, @@port, @@datadir, @@server_id, right(uuid(), 12)),"
-                    + " coalesce(database(), ''), current_user(), @@read_only";
+                    + " coalesce(database(), ''), current_user(), " + MySqlDatabase.IS_REPLICA;
 
     private static final int MAX_DATABASES = 1_000;
 
@@ -88,13 +88,8 @@ final class MySqlMetadata {
                 ResultSet row = statement.executeQuery(LOGIN)) {
             row.next();
             long server = Long.parseUnsignedLong(XaNames.hash(row.getString(1)), 16);
-            return new Login(server, row.getString(2), row.getString(3), isOn(row.getString(4)));
+            return new Login(server, row.getString(2), row.getString(3), row.getBoolean(4));
         }
-    }
-
-    /** Interprets {@code @@read_only}, which is a number or, in newer versions of MariaDB, one of several words. */
-    static boolean isOn(String readOnly) {
-        return !readOnly.equals("0") && !readOnly.equals("OFF");
     }
 
     /** {@code opens} is true if the query opens a transaction, which would prevent XA START. */

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -55,19 +56,7 @@ final class MySqlReadOnlySession implements ReadOnlySession {
         Connection former = ours ? driver.physical() : null;
         ours = false;
         if (former != null) {
-            send(former, OFF);
-        }
-    }
-
-    @Override
-    public void offOrAbort() throws SQLException {
-        try {
-            if (!connection.isClosed()) {
-                off();
-            }
-        } catch (SQLException e) {
-            connection.abort(Runnable::run);
-            throw e;
+            Connections.cleanUp(former, () -> send(former, OFF));
         }
     }
 

@@ -5,6 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +15,21 @@ final class MySqlRefusals {
     private static final String INNODB =
             "Convert it with ALTER TABLE ... ENGINE=InnoDB, or write it outside the global transaction";
 
+    private static final String ROLLED_BACK =
+            "the server has rolled it back, after a deadlock, or after a lock timeout with"
+                    + " innodb_rollback_on_timeout=ON. Try again in a new global transaction";
+
     private MySqlRefusals() {}
+
+    static BranchRefusedException maybeNonTransactional(BranchKey key, List<String> tables, String route) {
+        return new BranchRefusedException(
+                key.transaction(),
+                "branch " + key.branch()
+                        + " cannot be prepared: it may have written one of the non-transactional tables "
+                        + tables + " through " + route + ", and such a write stays. MariaDB cannot rule that out once a"
+                        + " transaction has created or dropped a temporary table. Convert these tables with ALTER TABLE ... ENGINE=InnoDB",
+                null);
+    }
 
     static BranchRefusedException nonTransactional(BranchKey key, String table, String engine) {
         return new BranchRefusedException(
@@ -56,8 +71,11 @@ final class MySqlRefusals {
                 e,
                 switch (MySqlErrors.of(e)) {
                     case MySqlErrors.XA_WRONG_STATE ->
-                        "it would commit the local transaction, as DDL, TRUNCATE, LOCK TABLES and COMMIT in a stored procedure do."
-                                + " Run it outside the global transaction";
+                        MySqlErrors.hasRolledBack(e)
+                                ? ROLLED_BACK
+                                : "it would commit the local transaction, as DDL, TRUNCATE, LOCK TABLES and COMMIT in a stored procedure do."
+                                        + " Run it outside the global transaction";
+                    case MySqlErrors.XA_TIMED_OUT -> ROLLED_BACK;
                     case MySqlErrors.MIXED_ENGINES -> "it writes a non-transactional table. " + INNODB;
                     case MySqlErrors.XA_TEMPORARY_TABLE ->
                         String.valueOf(e.getMessage()).contains("emporary")
@@ -91,8 +109,7 @@ final class MySqlRefusals {
                     case MySqlErrors.XA_WRONG_STATE,
                             MySqlErrors.XA_DEADLOCK,
                             MySqlErrors.XA_TIMED_OUT,
-                            MySqlErrors.XA_ROLLED_BACK ->
-                        "the server has rolled it back, after a deadlock or a lock timeout. Try again in a new global transaction";
+                            MySqlErrors.XA_ROLLED_BACK -> ROLLED_BACK;
                     default -> null;
                 });
     }

@@ -29,6 +29,11 @@ interface PhysicalConnection {
     /** Returns what {@link Connection#setReadOnly} has set. */
     boolean isReadOnly() throws SQLException;
 
+    /** Whether the driver repeats an open transaction in a new session after it has lost the old one. */
+    default boolean replaysTransactions() {
+        return false;
+    }
+
     /** Which drivers are on the class path. The classes below are loaded only for those. */
     final class Present {
         private static final ClassLoader LOADER = Present.class.getClassLoader();
@@ -71,6 +76,11 @@ interface PhysicalConnection {
         @Override
         public boolean isReadOnly() throws SQLException {
             return driver.isReadOnly();
+        }
+
+        @Override
+        public boolean replaysTransactions() {
+            return driver.getContext().getConf().transactionReplay();
         }
     }
 

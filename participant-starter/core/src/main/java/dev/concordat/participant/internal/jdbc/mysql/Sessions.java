@@ -19,6 +19,12 @@ final class Sessions {
         /** The lock timeout that branches have set, in seconds; zero if the session has its original ones. */
         volatile long lockTimeout;
 
+        /** How many statements had created or dropped a temporary table at the last check. */
+        volatile long temporaryTableDdl;
+
+        /** Whether phase two has found that the server is no replica. */
+        volatile boolean onPrimary;
+
         volatile @Nullable Login login;
 
         private Session(long id) {

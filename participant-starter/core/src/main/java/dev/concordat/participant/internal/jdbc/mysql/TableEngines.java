@@ -11,8 +11,9 @@ final class TableEngines {
 
     private static final int MAX_TABLES = 10_000;
     private static final Duration KEPT = Duration.ofMinutes(1);
-    private static final String OTHERS = " from information_schema.tables where table_schema = ?"
-            + " and table_type in ('BASE TABLE', 'SYSTEM VERSIONED') and engine <> 'InnoDB'";
+    static final String NON_TRANSACTIONAL = "table_type in ('BASE TABLE', 'SYSTEM VERSIONED') and engine <> 'InnoDB'";
+    private static final String OTHERS =
+            " from information_schema.tables where table_schema = ? and " + NON_TRANSACTIONAL;
 
     private final MySqlDatabase database;
     private final ExpiringCache<Table, Boolean> safe = new ExpiringCache<>(MAX_TABLES, KEPT, System::nanoTime);

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.mysql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -34,6 +35,7 @@ final class XaBranch implements OpenBranch {
     private final TableEngines engines;
     private final XaRecover prepared;
     private final MySqlConversation conversation;
+    private final TemporaryTables temporaryTables;
     private final Duration timeout;
     private final XaStatements xa;
     private final boolean readOnly;
@@ -58,6 +60,7 @@ final class XaBranch implements OpenBranch {
         this.engines = engines;
         this.prepared = prepared;
         this.conversation = new MySqlConversation(database, start.owner(), key, driver.id());
+        this.temporaryTables = new TemporaryTables(database);
         Xid xid = Xid.of(new Gid(start.owner(), key, start.timeLeft()), database.schema());
         this.timeout = Duration.ofMillis(Math.max(1, xid.format()));
         this.xa = new XaStatements(database.isMariaDb(), new Xid(xid.gtrid(), xid.bqual(), timeout.toMillis()));
@@ -91,9 +94,9 @@ final class XaBranch implements OpenBranch {
         int error = MySqlErrors.of(e);
         if (error == MySqlErrors.XA_DUPLICATE) {
             // Otherwise SET TRANSACTION would apply to the next transaction on this connection.
-            MySqlDatabase.execute(connection, "rollback");
+            Connections.cleanUp(connection, () -> MySqlDatabase.execute(connection, "rollback"));
         } else if (error != MySqlErrors.XA_OUTSIDE && error != MySqlErrors.IN_TRANSACTION) {
-            discard(connection);
+            Connections.discard(connection);
         }
     }
 
@@ -115,6 +118,7 @@ final class XaBranch implements OpenBranch {
         }
         seemsToRead &= traits.seemsToRead();
         traits.targets().forEach(table -> engines.requireTransactional(key, table));
+        temporaryTables.record(sql);
     }
 
     /** MariaDB accepts further writes after it has rolled a transaction back. */
@@ -140,6 +144,7 @@ final class XaBranch implements OpenBranch {
 
     @Override
     public void isPassedBy() {
+        temporaryTables.recordUnknown();
         used = true;
     }
 
@@ -147,7 +152,6 @@ final class XaBranch implements OpenBranch {
     public Exception explains(SQLException e) {
         if (MySqlErrors.hasRolledBack(e)) {
             rolledBackBy = e;
-            return e;
         }
         if (MySqlErrors.of(e) == MySqlErrors.LOCK_TIMEOUT) {
             return MySqlRefusals.lockTimeout(key, prepared.sibling(start.owner(), key), e);
@@ -196,6 +200,13 @@ final class XaBranch implements OpenBranch {
     @Override
     public boolean needsPrepare(Connection connection, Duration timeLeft, Voting voting) throws SQLException {
         requireNotRolledBack();
+        if (driver.replaysTransactions()) {
+            // Otherwise a lost session would go unnoticed until its replay, which may read other values, is prepared.
+            MySqlDatabase.execute(connection, "do 0");
+            if (!driver.isSessionOf(connection)) {
+                throw Refusals.sessionSwitched(key.transaction());
+            }
+        }
         return used && !readOnly;
     }
 
@@ -212,35 +223,53 @@ final class XaBranch implements OpenBranch {
         conversation.unmark().ifPresent(writes::add);
         writes.add(database.fence().insertWork(gid.owner(), key));
         voting.prepare(gid, () -> {
-            enter(Phase.IN_DOUBT);
             try {
-                xa.prepare(connection, writes, engines::anyIsNonTransactional);
+                sendPrepare(connection, writes, database.isMariaDb() || engines.anyIsNonTransactional(), voting);
             } catch (SQLException e) {
-                if (MySqlErrors.provesUnprepared(e)) {
-                    enter(Phase.ACTIVE);
-                } else {
-                    discard(connection);
+                if (phase != Phase.ACTIVE
+                        || MySqlErrors.of(e) != MySqlErrors.SIGNAL
+                        || !temporaryTables.wereUsed(connection, driver.session())) {
+                    throw e;
                 }
-                if (MySqlErrors.of(e) == MySqlErrors.XA_WRONG_STATE
-                        && String.valueOf(e.getMessage()).contains("NON-EXISTING")) {
-                    throw voting.endedUnseen();
-                }
-                throw e;
+                temporaryTables.requireNoOtherCause(key);
+                sendPrepare(connection, writes, false, voting);
             }
         });
         enter(Phase.NONE);
         if (driver.state() != DriverView.State.IDLE) {
             // The server has not detached the transaction, and no other session can finish it while this one lives.
-            discard(connection);
+            Connections.discard(connection);
+        }
+    }
+
+    private void sendPrepare(Connection connection, List<String> writes, boolean checkEngines, Voting voting)
+            throws SQLException {
+        enter(Phase.IN_DOUBT);
+        try {
+            xa.prepare(connection, writes, checkEngines);
+        } catch (SQLException e) {
+            if (!MySqlErrors.provesUnprepared(e) || !driver.isSessionOf(connection)) {
+                Connections.discard(connection);
+                throw e;
+            }
+            enter(Phase.ACTIVE);
+            if (MySqlErrors.isInXaState(e, "NON-EXISTING")) {
+                throw voting.endedUnseen();
+            }
+            throw e;
         }
     }
 
     @Override
     public void rollBack(Connection connection) throws SQLException {
-        if (phase == Phase.NONE || !driver.isSessionOf(connection)) {
-            connection.rollback();
+        if (!driver.isSessionOf(connection)) {
+            // The driver may have replayed XA START in the new session.
+            Connections.discard(connection);
+            driver.rollBack();
+        } else if (phase == Phase.NONE) {
+            Connections.cleanUp(connection, connection::rollback);
         } else if (phase == Phase.IN_DOUBT) {
-            discard(connection);
+            Connections.discard(connection);
         } else {
             try {
                 xa.rollBack(connection);
@@ -251,21 +280,8 @@ final class XaBranch implements OpenBranch {
                         key.transaction(),
                         key.branch(),
                         e);
-                discard(connection);
+                Connections.discard(connection);
             }
-        }
-    }
-
-    /** Ends the session, never by a reset. The server rolls back its transaction unless that is prepared. */
-    static void discard(Connection connection) {
-        try {
-            // Not every pool's wrapper supports abort.
-            PhysicalConnection physical = PhysicalConnection.find(connection);
-            (physical == null ? connection : physical.connection()).abort(Runnable::run);
-            // This fails, and so makes the pool evict the connection.
-            connection.rollback();
-        } catch (SQLException expected) {
-            LOG.trace("A discarded connection is closed", expected);
         }
     }
 

@@ -6,7 +6,6 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 
 /**
  * Sends the XA statements of one branch. A failed statement does not fail the transaction, so each must have succeeded
@@ -19,6 +18,10 @@ final class XaStatements {
     private static final String SAVEPOINT = "savepoint concordat_engines";
 
     private static final String BACK = "rollback to " + SAVEPOINT;
+    private static final List<String> ENGINE_CHECK = List.of(
+            "declare exit handler for " + MySqlErrors.INCOMPLETE_ROLLBACK + " signal sqlstate '45000'",
+            SAVEPOINT,
+            BACK);
 
     private final boolean mariaDb;
     private final String xid;
@@ -42,21 +45,18 @@ final class XaStatements {
      * only in the mode for replaying a binary log. Without it the connection would have to be closed, and a commit that
      * races with the disconnect can report success and commit nothing.
      *
-     * @param suspect whether MySQL should be asked for writes to non-transactional tables, at two more round trips
+     * @param checkEngines whether to fail after a write to a non-transactional table; costs MySQL two more round trips
      */
-    void prepare(Connection connection, List<String> writes, BooleanSupplier suspect) throws SQLException {
+    void prepare(Connection connection, List<String> writes, boolean checkEngines) throws SQLException {
         if (mariaDb) {
-            List<String> statements = new ArrayList<>(List.of(
-                    "declare exit handler for " + MySqlErrors.INCOMPLETE_ROLLBACK + " signal sqlstate '45000'",
-                    SAVEPOINT,
-                    BACK));
+            List<String> statements = new ArrayList<>(checkEngines ? ENGINE_CHECK : List.of());
             statements.addAll(writes);
             statements.add("xa end " + xid);
             statements.add("set statement pseudo_slave_mode = 1 for xa prepare " + xid);
             MySqlDatabase.execute(connection, compound(statements));
             return;
         }
-        if (suspect.getAsBoolean()) {
+        if (checkEngines) {
             requireTransactional(connection);
         }
         for (String write : writes) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc.mysql;
 
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.SqlStates;
 import dev.concordat.participant.internal.recovery.Diagnosis;
@@ -62,7 +63,7 @@ final class XaTrial {
     private boolean prepare(Connection connection, XaStatements xa, FenceTable fence) throws SQLException {
         try {
             xa.start(connection, List.of());
-            xa.prepare(connection, List.of(fence.insertWork(gid.owner(), gid.key())), () -> false);
+            xa.prepare(connection, List.of(fence.insertWork(gid.owner(), gid.key())), database.isMariaDb());
             // Fails if the transaction is still bound to this session.
             try (Statement statement = connection.createStatement();
                     ResultSet row = statement.executeQuery(fence.selectKind(gid.owner(), gid.key()))) {
@@ -73,7 +74,7 @@ final class XaTrial {
             }
             return true;
         } catch (SQLException e) {
-            XaBranch.discard(connection);
+            Connections.discard(connection);
             throw e;
         }
     }

@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStart;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.ConversationSql;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.OpenBranch;
@@ -187,7 +188,12 @@ final class PostgresBranch implements OpenBranch {
 
     @Override
     public void rollBack(Connection connection) throws SQLException {
-        connection.rollback();
+        Connections.cleanUp(connection, () -> {
+            if (!driver.isSessionOf(connection)) {
+                driver.rollBack();
+            }
+            connection.rollback();
+        });
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -85,7 +86,7 @@ final class PostgresDriver implements DriverView {
     public void rollBack() throws SQLException {
         Connection physical = physical();
         if (physical != null && !physical.getAutoCommit()) {
-            physical.rollback();
+            Connections.cleanUp(physical, physical::rollback);
         }
     }
 

@@ -2,7 +2,9 @@ package dev.concordat.participant.internal.jdbc.postgresql;
 
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.FenceStore;
+import dev.concordat.participant.internal.jdbc.dialect.FenceStore.AgedRow;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -68,7 +70,7 @@ final class PostgresFence implements FenceStore {
             connection.commit();
             return rows == 1;
         } catch (SQLException e) {
-            connection.rollback();
+            Connections.cleanUp(connection, connection::rollback);
             if (PostgresStates.LOCK_NOT_AVAILABLE.equals(e.getSQLState())) {
                 return false;
             }

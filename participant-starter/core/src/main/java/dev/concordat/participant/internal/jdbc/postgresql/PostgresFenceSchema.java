@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
 import dev.concordat.participant.internal.jdbc.dialect.MissingFenceException;
 import java.io.IOException;
@@ -139,7 +140,7 @@ final class PostgresFenceSchema {
             }
             connection.commit();
         } catch (SQLException e) {
-            connection.rollback();
+            Connections.cleanUp(connection, connection::rollback);
             throw e;
         } finally {
             connection.setAutoCommit(autoCommit);

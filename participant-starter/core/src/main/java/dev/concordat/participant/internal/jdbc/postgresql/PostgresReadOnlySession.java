@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.jdbc.postgresql;
 
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.ReadOnlySession;
 import java.sql.Connection;
@@ -62,22 +63,10 @@ final class PostgresReadOnlySession implements ReadOnlySession {
             boolean autoCommit = former.getAutoCommit();
             former.setAutoCommit(true);
             try (Statement statement = former.createStatement()) {
-                statement.execute("set " + SETTING + " = off");
+                Connections.cleanUp(former, () -> statement.execute("set " + SETTING + " = off"));
             } finally {
                 former.setAutoCommit(autoCommit);
             }
-        }
-    }
-
-    @Override
-    public void offOrAbort() throws SQLException {
-        try {
-            if (ours && !connection.isClosed()) {
-                off();
-            }
-        } catch (SQLException e) {
-            connection.abort(Runnable::run);
-            throw e;
         }
     }
 

@@ -4,6 +4,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.ExpiringCache;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore.Found;
+import dev.concordat.participant.internal.jdbc.dialect.Connections;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -137,7 +138,10 @@ final class PreparedTransactions {
         try {
             return execute(statement, sql);
         } finally {
-            statement.execute("select set_config('role', current_setting('concordat.former_role'), false)");
+            Connections.cleanUp(
+                    statement.getConnection(),
+                    () -> statement.execute(
+                            "select set_config('role', current_setting('concordat.former_role'), false)"));
         }
     }
 }

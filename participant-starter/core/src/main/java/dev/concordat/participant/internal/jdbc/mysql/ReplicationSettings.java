@@ -1,0 +1,91 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * Finds the replication settings with which a failover can lose a prepared or committed branch.
+ *
+ * @param values system and status variables, by their names in lower case
+ * @param listsReplicas whether the server shows this user a connected replica
+ */
+record ReplicationSettings(Map<String, String> values, boolean listsReplicas) {
+
+    private static final String NAMES =
+            " where variable_name like 'rpl_semi_sync%' or variable_name in ('binlog_format', 'slaves_connected')";
+
+    /** Long enough for an operator to react before the primary continues without its replica. */
+    private static final Duration MIN_TIMEOUT = Duration.ofHours(1);
+
+    static ReplicationSettings read(MySqlDatabase database) {
+        Map<String, String> values = new HashMap<>();
+        for (String show : List.of("show variables", "show global status")) {
+            database.jdbc().query(show + NAMES, row -> {
+                values.put(row.getString(1).toLowerCase(Locale.ROOT), row.getString(2));
+            });
+        }
+        // Shows other users' sessions only with the PROCESS privilege.
+        boolean listed = database.jdbc().query("show processlist", (row, number) -> row.getString("Command")).stream()
+                .anyMatch(command -> command.startsWith("Binlog Dump"));
+        return new ReplicationSettings(values, listed);
+    }
+
+    List<Diagnosis> risks() {
+        // MariaDB and MySQL's older plugin use the older names.
+        boolean older = values.containsKey("rpl_semi_sync_master_enabled");
+        String prefix = older ? "rpl_semi_sync_master_" : "rpl_semi_sync_source_";
+        if (is(prefix + "enabled", "ON")) {
+            return semisynchronousRisks(prefix, prefix + (older ? "wait_no_slave" : "wait_no_replica"));
+        }
+        return listsReplicas || number("slaves_connected") > 0 || number(prefix + "clients") > 0
+                ? List.of(new Diagnosis(
+                        "the server has replicas, but " + prefix + "enabled is not ON, so they are asynchronous",
+                        "Enable semisynchronous replication on the primary and on every replica that may be promoted."))
+                : List.of();
+    }
+
+    private List<Diagnosis> semisynchronousRisks(String prefix, String waitWithoutReplica) {
+        List<Diagnosis> risks = new ArrayList<>();
+        if (is(prefix + "wait_point", "AFTER_COMMIT")) {
+            risks.add(new Diagnosis(
+                    prefix + "wait_point is AFTER_COMMIT, so a branch is visible before a replica has it",
+                    "Set " + prefix + "wait_point=AFTER_SYNC."));
+        }
+        if (number(prefix + "timeout") < MIN_TIMEOUT.toMillis()) {
+            risks.add(new Diagnosis(
+                    prefix + "timeout is " + values.get(prefix + "timeout")
+                            + " ms, after which replication becomes asynchronous",
+                    "Set " + prefix + "timeout=4294967295."));
+        }
+        if (is(waitWithoutReplica, "OFF")) {
+            risks.add(new Diagnosis(
+                    waitWithoutReplica + " is OFF, so replication becomes asynchronous when the replicas disconnect",
+                    "Set " + waitWithoutReplica + "=ON."));
+        }
+        if (is(prefix + "status", "OFF")) {
+            risks.add(new Diagnosis(
+                    "semisynchronous replication has fallen back to asynchronous",
+                    "Connect a semisynchronous replica and let it catch up."));
+        }
+        if (is("binlog_format", "STATEMENT")) {
+            risks.add(new Diagnosis(
+                    "binlog_format is STATEMENT, with which prepared branches can block a replica",
+                    "Set binlog_format=ROW."));
+        }
+        return risks;
+    }
+
+    private boolean is(String name, String value) {
+        return value.equals(values.get(name));
+    }
+
+    /** MariaDB's timeout can exceed a {@code long}. */
+    private double number(String name) {
+        return Double.parseDouble(values.getOrDefault(name, "0"));
+    }
+}

@@ -1,0 +1,60 @@
+package dev.concordat.participant.internal.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.mockito.AdditionalAnswers.delegatesTo;
+import static org.mockito.Mockito.doThrow;
+import static org.mockito.Mockito.mock;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.verification.support.Database;
+import dev.concordat.verification.support.PostgresServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that a live connection is discarded if the starter cannot restore its state. */
+class FailedCleanupIT {
+
+    private final Database database = PostgresServer.shared().createDatabase();
+    private final Bench bench = new Bench(database).withTables();
+    private final Connection physical = database.connect();
+    private final Connection pooled = mock(Connection.class, delegatesTo(new KeptOpen(physical)));
+    private final Connection connection = bench.connect(pooled);
+    private final BranchScope.Binding binding = bench.begin();
+
+    FailedCleanupIT() throws SQLException {}
+
+    @AfterEach
+    void close() throws SQLException {
+        binding.close();
+        physical.close();
+    }
+
+    @Test
+    void branchThatCannotBeRolledBackIsNotCommittedByTheCallersCleanup() throws SQLException {
+        connection.setAutoCommit(false);
+        Bench.execute(connection, "insert into note values ('a')");
+        doThrow(new SQLException("canceled", "57014")).when(pooled).rollback();
+
+        assertThatThrownBy(connection::rollback).hasMessage("canceled");
+
+        assertThatThrownBy(() -> connection.setAutoCommit(true)).hasMessageContaining("closed");
+        assertThat(bench.notes()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void sessionThatStaysReadOnlyIsDiscarded(boolean atClose) throws SQLException {
+        Bench.execute(connection, "select 1");
+        doThrow(new SQLException("canceled", "57014")).when(pooled).createStatement();
+
+        assertThatThrownBy(atClose ? connection::close : () -> connection.setAutoCommit(false))
+                .hasMessage("canceled");
+
+        assertThat(physical.isClosed()).isTrue();
+    }
+}

@@ -1,0 +1,49 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.concordat.participant.internal.recovery.Diagnosis;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ReplicationSettingsTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "master,rpl_semi_sync_master_wait_point,AFTER_COMMIT,rpl_semi_sync_master_wait_point=AFTER_SYNC",
+        "source,rpl_semi_sync_source_timeout,3599999,rpl_semi_sync_source_timeout=4294967295",
+        "master,rpl_semi_sync_master_wait_no_slave,OFF,wait_no_slave=ON",
+        "source,rpl_semi_sync_source_wait_no_replica,OFF,wait_no_replica=ON",
+        "source,rpl_semi_sync_source_status,OFF,catch up",
+        "master,binlog_format,STATEMENT,binlog_format=ROW"
+    })
+    void reportsEachUnsafeSettingUnderTheServersOwnName(String role, String name, String value, String remedy) {
+        Map<String, String> values = new HashMap<>(Map.of(
+                "rpl_semi_sync_" + role + "_enabled",
+                "ON",
+                "rpl_semi_sync_" + role + "_timeout",
+                "18446744073709551615"));
+        assertThat(new ReplicationSettings(values, true).risks()).isEmpty();
+
+        values.put(name, value);
+
+        assertThat(new ReplicationSettings(values, true).risks())
+                .singleElement()
+                .extracting(Diagnosis::remedy)
+                .asString()
+                .contains(remedy);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "slaves_connected,0,false,0",
+        "slaves_connected,0,true,1",
+        "slaves_connected,1,false,1",
+        "rpl_semi_sync_source_clients,1,false,1"
+    })
+    void reportsAsynchronousReplicationOnlyWithAReplica(String name, String value, boolean listed, int risks) {
+        assertThat(new ReplicationSettings(Map.of(name, value), listed).risks()).hasSize(risks);
+    }
+}

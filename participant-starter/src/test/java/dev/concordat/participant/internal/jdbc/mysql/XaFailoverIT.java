@@ -1,0 +1,132 @@
+package dev.concordat.participant.internal.jdbc.mysql;
+
+import static dev.concordat.participant.internal.jdbc.PooledService.newKey;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.branch.Order;
+import dev.concordat.participant.testapp.StubCoordinator;
+import dev.concordat.protocol.AbortResult;
+import dev.concordat.protocol.CommitResult;
+import dev.concordat.protocol.PrepareMode;
+import dev.concordat.verification.support.Database;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.springframework.boot.test.system.CapturedOutput;
+import org.springframework.boot.test.system.OutputCaptureExtension;
+
+/** Kills a primary that has prepared branches, and promotes its replica. */
+@Tag("long")
+@Timeout(300)
+@ExtendWith(OutputCaptureExtension.class)
+class XaFailoverIT {
+
+    private static final Duration BOUND = Duration.ofSeconds(60);
+    private static final String WARNING = "A failover of this database";
+
+    private final ReplicatedServers servers = new ReplicatedServers();
+    private final StubCoordinator coordinator = new StubCoordinator();
+    private final Database database = servers.primary.createDatabase();
+    private final XaBench bench = new XaBench(servers.onEither(database));
+
+    @AfterEach
+    void close() {
+        bench.close();
+        coordinator.close();
+        servers.close();
+    }
+
+    /** Returns the first final result, as a coordinator would get it. */
+    private Object deliver(Order order, BranchKey key) {
+        return await().atMost(BOUND)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptions()
+                .until(
+                        () -> bench.send(order, key),
+                        result -> result != CommitResult.RETRY && result != AbortResult.RETRY);
+    }
+
+    private void startService(Database on) {
+        new MySqlService(coordinator, Map.of("orders", on)).close();
+    }
+
+    @Test
+    void semisynchronousReplicaFinishesEveryBranchOnceItIsPromoted(CapturedOutput output) {
+        startService(database);
+        assertThat(output).doesNotContain(WARNING);
+        BranchKey finished = bench.prepare("finished");
+        assertThat(deliver(Order.COMMIT, finished)).isEqualTo(CommitResult.DONE);
+        BranchKey fenced = newKey("1");
+        assertThat(deliver(Order.ABORT, fenced)).isEqualTo(AbortResult.DONE);
+        BranchKey committed = bench.prepare("committed");
+        BranchKey aborted = bench.prepare("aborted");
+
+        servers.primary.crash();
+        assertReplicaIsLeftUnchanged(committed, aborted);
+        servers.promote();
+
+        assertThat(deliver(Order.COMMIT, finished)).isEqualTo(CommitResult.DONE);
+        assertThat(deliver(Order.COMMIT, committed)).isEqualTo(CommitResult.DONE);
+        assertThat(deliver(Order.ABORT, aborted)).isEqualTo(AbortResult.DONE);
+        BranchKey later =
+                await().atMost(BOUND).ignoreExceptions().until(() -> bench.prepare("later"), Objects::nonNull);
+        assertThat(deliver(Order.COMMIT, later)).isEqualTo(CommitResult.DONE);
+        try (XaBench restarted = new XaBench(servers.onReplica(database))) {
+            assertThatThrownBy(() -> restarted.branch(fenced, () -> restarted.write("late")))
+                    .hasMessageContaining("too late");
+            assertThat(restarted.notes()).containsExactly("committed", "finished", "later");
+            assertThat(restarted.inDoubt()).isEmpty();
+        }
+    }
+
+    /** The server lets a privileged user write despite {@code read_only}. */
+    private void assertReplicaIsLeftUnchanged(BranchKey committed, BranchKey aborted) {
+        servers.applyRelayLog();
+        try (XaBench root = new XaBench(
+                new Database(database.name(), servers.onReplica(database).url(), "root", ""))) {
+            assertThat(root.send(Order.COMMIT, committed)).isEqualTo(CommitResult.RETRY);
+            assertThat(root.send(Order.ABORT, aborted)).isEqualTo(AbortResult.RETRY);
+            assertThat(root.send(Order.ABORT, newKey("1"))).isEqualTo(AbortResult.RETRY);
+            assertThat(root.plain.queryForList("xa recover")).hasSize(2);
+            assertThat(root.plain.queryForList("select * from concordat_fence")).hasSize(2);
+        }
+    }
+
+    @Test
+    void branchThatATimeoutLeftUnreplicatedIsAHazardButNotOnAReadOnlyEngine(CapturedOutput output) {
+        servers.set("enabled = OFF");
+        startService(database);
+        assertThat(output).contains("so they are asynchronous");
+        servers.set("enabled = ON");
+        servers.set("timeout = 1");
+        startService(database);
+        servers.replica.execute("stop replica io_thread");
+        BranchKey lost = bench.prepare("lost");
+
+        servers.primary.crash();
+        servers.promote();
+
+        assertThat(deliver(Order.COMMIT, lost)).isEqualTo(CommitResult.HAZARD);
+
+        servers.replica.stop();
+        servers.replica.restartWith("--innodb-read-only", "--skip-log-bin");
+
+        try (MySqlService reader = new MySqlService(coordinator, Map.of("orders", servers.onReplica(database)))) {
+            assertThat(reader.databases().carryOut(Order.COMMIT, lost).result()).isEqualTo(CommitResult.RETRY);
+            assertThatThrownBy(() -> XaBench.call(
+                            newKey("1"),
+                            PrepareMode.ON_RETURN,
+                            () -> reader.execute("orders", "insert into note (text) values ('a')")))
+                    .hasMessageContaining("standby");
+        }
+        assertThat(output).contains(WARNING, "_timeout is 1 ms");
+    }
+}
