@@ -79,7 +79,9 @@ final class MySqlReader implements ProductReader {
 
     @Override
     public boolean isStandby(Connection connection) throws SQLException {
-        return ProductReader.flag(connection, "select cast(@@read_only as char) not in ('0', 'OFF')");
+        return ProductReader.flag(
+                connection,
+                "select concat(@@read_only) not in ('0', 'OFF') or concat(@@innodb_read_only) not in ('0', 'OFF')");
     }
 
     /** An XID holds only hashes of its owner and no time. The branch's fence row has them, and can be read uncommitted. */
