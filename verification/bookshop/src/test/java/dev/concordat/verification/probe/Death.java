@@ -40,7 +40,9 @@ record Death(Victim victim, Moment moment, int step, Duration lag) {
                 .toList();
         int index = Math.floorMod(number, victims.size());
         Victim victim = victims.get(index);
-        Moment moment = moments.get(Math.floorMod(number / victims.size() - index, moments.size()));
+        // The ticket shop's runs have few kills, so each takes the next moment. The two sizes are coprime.
+        long position = repertoire.isTicketShop() ? number : number / victims.size() - index;
+        Moment moment = moments.get(Math.floorMod(position, moments.size()));
         // The initiator prepares its own branches without a prepare order.
         if (victim == Victim.INITIATOR && (moment == Moment.ASKED_TO_PREPARE || moment == Moment.PREPARED)) {
             moment = Moment.STEP;

@@ -17,7 +17,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.TransactionStatus;
 
@@ -32,6 +34,7 @@ class Interpreter {
     private final WorkerThreads threads;
     private final Retries retries;
     private final Scopes scopes;
+    private final ObjectProvider<TicketDriver> tickets;
 
     Interpreter(
             @Value("${spring.application.name}") String name,
@@ -40,7 +43,8 @@ class Interpreter {
             Clients clients,
             WorkerThreads threads,
             Retries retries,
-            Scopes scopes) {
+            Scopes scopes,
+            ObjectProvider<TicketDriver> tickets) {
         this.self = Service.valueOf(name.toUpperCase(Locale.ROOT));
         this.locals = locals;
         this.writes = writes;
@@ -48,6 +52,7 @@ class Interpreter {
         this.threads = threads;
         this.retries = retries;
         this.scopes = scopes;
+        this.tickets = tickets;
     }
 
     /** Runs the whole plan as its initiator. */
@@ -101,6 +106,7 @@ class Interpreter {
                         together.steps().stream()
                                 .<Runnable>map(each -> () -> inThread(each, unit, notes))
                                 .toList());
+            case Step.Ticketing ticketing -> ticketing(ticketing, unit, notes);
             case Step.Again again -> again(again, unit, notes);
             case Step.Apart apart -> apart(apart, unit, notes);
         }
@@ -150,9 +156,27 @@ class Interpreter {
         }
     }
 
+    private void ticketing(Step.Ticketing step, Unit around, Notes notes) {
+        TicketOperation operation = step.operation();
+        Unit.Kind kind = operation == TicketOperation.GIVE_AWAY ? Unit.Kind.LOCAL_NEW : Unit.Kind.LOCAL;
+        Unit unit = notes.open(around, kind, operation.name());
+        try {
+            tickets.getObject().execute(step, self, unit, notes, () -> run(step.steps(), unit, notes));
+            notes.ended(unit);
+        } catch (RuntimeException e) {
+            failedAtCommit(unit, operation.store(), e, notes);
+            throw e;
+        }
+    }
+
     /** A server that is killed during a local commit may have committed. */
     private void failedAtCommit(Unit unit, Store store, RuntimeException failure, Notes notes) {
-        notes.failed(unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure);
+        notes.failed(unit, (writes.lostMariaDb(store, failure) ? Journal.IN_DOUBT : "") + failure + cause(failure));
+    }
+
+    private static String cause(RuntimeException failure) {
+        Throwable root = NestedExceptionUtils.getRootCause(failure);
+        return root == null ? "" : ", caused by " + root;
     }
 
     private String mark(Step.Write write, Unit unit, Notes notes) {

@@ -99,6 +99,11 @@ final class Journal implements Notes {
         return mark;
     }
 
+    /** Returns the run that has written the mark. */
+    static String runOf(String mark) {
+        return mark.substring(0, mark.lastIndexOf('-'));
+    }
+
     @Override
     public URI url(Step.Service service) {
         return urls.apply(service);

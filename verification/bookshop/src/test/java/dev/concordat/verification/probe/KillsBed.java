@@ -15,6 +15,7 @@ import dev.concordat.verification.support.JavaProcess;
 import dev.concordat.verification.support.Ports;
 import dev.concordat.verification.support.ProcessLeash;
 import dev.concordat.verification.support.UnpackedJar;
+import dev.concordat.verification.tickets.Tenants;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -49,8 +50,7 @@ final class KillsBed implements Bed, AutoCloseable {
     private static final Duration LONGEST_RUN = Duration.ofMinutes(2);
 
     private final Site site = Site.shared();
-    private final ProbeDatabases databases = new ProbeDatabases(
-            site, "kills", Service.CALLABLE, Repertoire.chosen().isMixed());
+    private final ProbeDatabases databases = new ProbeDatabases(site, "kills", Service.CALLABLE, Repertoire.chosen());
     private final Fleet fleet = new Fleet();
     private final Desk desk = new Desk(this::kill);
     private final FaultyWays ways = new FaultyWays();
@@ -58,13 +58,17 @@ final class KillsBed implements Bed, AutoCloseable {
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final JsonMapper json = new JsonMapper();
+    private final Optional<TicketTables> tickets;
     private final Path data;
     private final ProcessLeash leash;
     private final List<JavaProcess> coordinators;
     private final Cluster cluster;
     private final Map<Service, List<JavaProcess>> services = new EnumMap<>(Service.class);
 
-    KillsBed() {
+    KillsBed(List<Plan> plans) {
+        this.tickets = Repertoire.chosen().isTicketShop()
+                ? Optional.of(databases.createTicketTables(plans))
+                : Optional.empty();
         try {
             this.data = Files.createTempDirectory("concordat-kills-");
         } catch (IOException e) {
@@ -194,6 +198,7 @@ final class KillsBed implements Bed, AutoCloseable {
             int status = http.send(
                             HttpRequest.newBuilder(address)
                                     .timeout(LONGEST_RUN)
+                                    .header(Tenants.HEADER, TicketTables.tenant(journal.run()))
                                     .POST(HttpRequest.BodyPublishers.noBody())
                                     .build(),
                             HttpResponse.BodyHandlers.discarding())
@@ -254,7 +259,19 @@ final class KillsBed implements Bed, AutoCloseable {
 
     @Override
     public Map<String, Map<String, List<Place>>> rows(Collection<String> runs) {
-        return databases.rows(runs);
+        if (tickets.isEmpty()) {
+            return databases.rows(runs);
+        }
+        MixedServers servers = databases.mixed().orElseThrow();
+        Map<String, Map<String, List<Place>>> rows = servers.read(tickets.get()::rows);
+        servers.addMessages(rows);
+        return rows;
+    }
+
+    /** Returns the ticket shop's accounts that have lost an update. */
+    List<String> wrongBalances() {
+        awaitDatabases();
+        return tickets.map(TicketTables::wrongBalances).orElse(List.of());
     }
 
     @Override

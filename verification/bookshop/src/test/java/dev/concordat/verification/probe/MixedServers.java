@@ -76,8 +76,8 @@ final class MixedServers implements AutoCloseable {
         };
     }
 
-    /** Creates a database for the same login as on PostgreSQL. Two stores use MySQL's driver, with which Hibernate cannot read MariaDB's metadata. */
-    Database createDatabase(String name, Place place, Database login) {
+    /** Creates a database for the same login as on PostgreSQL. Stores without JPA may use MySQL's driver, with which Hibernate cannot read MariaDB's metadata. */
+    Database createDatabase(String name, Place place, Database login, boolean isTicketShop) {
         Database own = mariaDb.createDatabase(name);
         mariaDb.execute(
                 "create user if not exists " + login.user() + " identified by '" + login.password() + "'",
@@ -90,7 +90,7 @@ final class MixedServers implements AutoCloseable {
                 "create function put(r text, m text) returns int modifies sql data begin " + insert + "; return 1; end",
                 "create procedure put_row(r text, m text) " + insert);
         Database database = new Database(name, own.url() + "&allowMultiQueries=true", login.user(), login.password());
-        return place.store() == Store.SECOND || place.store() == Store.TENANT_B
+        return (place.store() == Store.SECOND && !isTicketShop) || place.store() == Store.TENANT_B
                 ? MySqlDriver.MYSQL.of(database)
                 : database;
     }

@@ -67,7 +67,9 @@ class MixedWrites {
 
     @Bean
     static JmsTemplate jmsTemplate(@Value("${" + MixedServers.BROKER + "}") String url) {
-        return new JmsTemplate(new ActiveMQConnectionFactory(url));
+        JmsTemplate template = new JmsTemplate(new ActiveMQConnectionFactory(url));
+        template.setDefaultDestinationName(MixedServers.QUEUE);
+        return template;
     }
 
     @Bean
@@ -103,7 +105,7 @@ class MixedWrites {
     }
 
     void send(Store store, String run, String mark) {
-        jms.convertAndSend(MixedServers.QUEUE, String.join(" ", run, mark, self.name(), store.name()));
+        jms.convertAndSend(String.join(" ", run, mark, self.name(), store.name()));
         if (GlobalTransactionContext.current().isPresent()) {
             Runs.reached(Moment.MESSAGE_SENT, run, mark);
         }

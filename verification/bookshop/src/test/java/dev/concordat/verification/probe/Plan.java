@@ -44,6 +44,7 @@ record Plan(long seed, List<Step> steps, boolean toleratesLostCalls, boolean con
                 "call " + call.service() + " by " + call.client() + " " + call.way() + ", handled " + call.handler()
                         + ", answers " + call.answer() + caught(call.caught());
             case Step.Together together -> "together by " + together.threads();
+            case Step.Ticketing ticketing -> ticketing.operation().name();
             case Step.Again again -> "fails first, then again";
             case Step.Apart apart -> "global " + apart.scope() + (apart.fails() ? ", fails, caught" : "");
         };

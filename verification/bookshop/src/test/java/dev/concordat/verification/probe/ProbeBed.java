@@ -73,7 +73,7 @@ final class ProbeBed implements Bed, AutoCloseable {
             Function<Service, Map<String, String>> further,
             Function<String, Optional<String>> statuses)
             throws IOException {
-        this.databases = new ProbeDatabases(site, prefix, List.of(Service.values()), repertoire.isMixed());
+        this.databases = new ProbeDatabases(site, prefix, List.of(Service.values()), repertoire);
         this.further = further;
         this.statuses = statuses;
         Path directory = Files.createTempDirectory("concordat-probe-");

@@ -25,14 +25,17 @@ final class ProbeDatabases implements AutoCloseable {
 
     private final Map<Place, Database> databases = new LinkedHashMap<>();
     private final Optional<MixedServers> mixed;
+    private final boolean isTicketShop;
 
     /**
      * Creates the databases.
      *
      * @param prefix the prefix of their names
-     * @param isMixed whether some are on MariaDB, and there is a broker
+     * @param repertoire determines whether some are on MariaDB, and there is a broker
      */
-    ProbeDatabases(Site site, String prefix, List<Service> services, boolean isMixed) {
+    ProbeDatabases(Site site, String prefix, List<Service> services, Repertoire repertoire) {
+        boolean isMixed = repertoire.isMixed();
+        isTicketShop = repertoire.isTicketShop();
         mixed = isMixed ? Optional.of(new MixedServers()) : Optional.empty();
         site.createRole(Writes.ROLE);
         for (Service service : services) {
@@ -43,7 +46,7 @@ final class ProbeDatabases implements AutoCloseable {
                 databases.put(
                         place,
                         isMixed && MixedServers.isMariaDb(place)
-                                ? mixed.orElseThrow().createDatabase(name, place, postgres)
+                                ? mixed.orElseThrow().createDatabase(name, place, postgres, isTicketShop)
                                 : postgres);
             }
         }
@@ -68,9 +71,15 @@ final class ProbeDatabases implements AutoCloseable {
     Map<String, String> settings(Service service) {
         Map<String, String> settings = new LinkedHashMap<>();
         settings.put("spring.application.name", service.name().toLowerCase(Locale.ROOT));
-        settings.put("spring.jpa.open-in-view", "false");
-        if (mixed.isEmpty() || !MixedServers.isMariaDb(new Place(service, Store.DEFAULT))) {
-            settings.put("spring.jpa.properties.hibernate.default_schema", "public");
+        if (isTicketShop) {
+            settings.put("spring.main.sources", TicketDriver.class.getName());
+            // A killed initiator keeps its locks until its timeout, and would stall the following plans.
+            settings.put("concordat.locks.max-wait", "2s");
+        } else {
+            settings.put("spring.jpa.open-in-view", "false");
+            if (mixed.isEmpty() || !MixedServers.isMariaDb(new Place(service, Store.DEFAULT))) {
+                settings.put("spring.jpa.properties.hibernate.default_schema", "public");
+            }
         }
         mixed.map(MixedServers::settings).ifPresent(settings::putAll);
         // Tasks in this pool wait for calls that the same pool handles.
@@ -91,6 +100,10 @@ final class ProbeDatabases implements AutoCloseable {
         settings.put("tenants.password", usual.password());
         settings.put("tenants.pool-size", "16");
         return settings;
+    }
+
+    TicketTables createTicketTables(List<Plan> plans) {
+        return new TicketTables(databases, plans);
     }
 
     Collection<Database> all() {

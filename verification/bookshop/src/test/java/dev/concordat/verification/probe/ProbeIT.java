@@ -41,6 +41,9 @@ class ProbeIT {
     }
 
     private static void run(String prefix, Repertoire repertoire, List<Long> seeds) throws IOException {
+        assertThat(repertoire.isTicketShop())
+                .as("only ProbeKillsIT runs the ticket shop")
+                .isFalse();
         long start = System.nanoTime();
         List<Probe.Run> wrong = new ArrayList<>();
         int committed = 0;

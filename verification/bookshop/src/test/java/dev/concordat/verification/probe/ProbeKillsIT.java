@@ -2,12 +2,14 @@ package dev.concordat.verification.probe;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import dev.concordat.verification.probe.Death.Victim;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -30,12 +32,17 @@ class ProbeKillsIT {
     private static final Duration REST = Duration.ofSeconds(30);
     /** The number of plans that are verified together. */
     private static final int TOGETHER = 20;
+
+    private static final int ENOUGH_FOR_EVERY_OPERATION = 200;
     /** The number of seconds after which no new plan starts. */
     private static final long LIMIT = Long.getLong("probe.seconds", Long.MAX_VALUE);
     /** The number of plans per kill. */
     private static final int INTERVAL = Integer.getInteger("probe.kills", 4);
 
     private final List<Long> seeds = seeds();
+    private final List<Plan> generated =
+            seeds.stream().map(Repertoire.chosen()::plan).toList();
+    private final Map<TicketOperation, Integer> committedOperations = new EnumMap<>(TicketOperation.class);
     private final List<Probe.Run> wrong = new ArrayList<>();
     private int plans;
     private int committed;
@@ -43,15 +50,22 @@ class ProbeKillsIT {
     @Test
     void transactionsStayAtomicWhenAnyProcessIsKilled() throws Exception {
         long start = System.nanoTime();
-        try (KillsBed bed = new KillsBed()) {
+        try (KillsBed bed = new KillsBed(generated)) {
             LOG.warn("started in {} s", seconds(start));
             KillSchedule schedule = new KillSchedule(Repertoire.chosen(), INTERVAL, seeds.getFirst(), bed::awaitWhole);
             runAll(bed, schedule);
-            assertThat(wrong).withFailMessage(() -> report(schedule)).isEmpty();
+            assertAll(() -> assertThat(bed.wrongBalances()).as("lost updates").isEmpty(), () -> assertThat(wrong)
+                    .withFailMessage(() -> report(schedule))
+                    .isEmpty());
             await().atMost(REST).untilAsserted(() -> assertThat(bed.open()).isEmpty());
             // A run with only aborts could not detect a lost row, and one without kills would add no coverage.
             assertThat(committed).isGreaterThan(plans / 10);
             assertThat(schedule.kills()).anyMatch(kill -> kill.run().isPresent());
+            if (Repertoire.chosen().isTicketShop() && plans >= ENOUGH_FOR_EVERY_OPERATION) {
+                LOG.warn("committed operations: {}", committedOperations);
+                assertThat(committedOperations)
+                        .containsOnlyKeys(EnumSet.complementOf(EnumSet.of(TicketOperation.RESERVE_SOLD_OUT)));
+            }
         }
     }
 
@@ -60,9 +74,7 @@ class ProbeKillsIT {
         Queue<Future<List<Probe.Run>>> outcomes = new ArrayDeque<>();
         try (KillsProbe probe = new KillsProbe(bed, schedule)) {
             for (int from = 0; from < seeds.size() && seconds(start) < LIMIT; from += TOGETHER) {
-                outcomes.add(probe.run(seeds.subList(from, Math.min(from + TOGETHER, seeds.size())).stream()
-                        .map(seed -> new PlanDraw(seed, Repertoire.chosen()).draw())
-                        .toList()));
+                outcomes.add(probe.run(generated.subList(from, Math.min(from + TOGETHER, seeds.size()))));
                 while (outcomes.size() > 1 && outcomes.element().isDone()) {
                     count(outcomes.remove().get());
                     if (plans % 100 == 0) {
@@ -83,6 +95,11 @@ class ProbeKillsIT {
             wrong.add(run);
             LOG.error("{}", run.told());
         });
+        runs.stream()
+                .flatMap(TicketOperation::committedIn)
+                .forEach(operation -> committedOperations.merge(operation, 1, Integer::sum));
+        runs.forEach(run ->
+                LOG.debug("Failures of a plan, seed={}, failures={}", run.plan().seed(), run.events()));
         plans += runs.size();
         committed += (int) runs.stream().filter(Probe.Run::returned).count();
     }
@@ -127,7 +144,7 @@ class ProbeKillsIT {
         StringBuilder text = new StringBuilder(wrong.size() + " plans went wrong, seeds "
                 + wrong.stream().map(run -> run.plan().seed()).toList());
         text.append("\n\nThe first of them, again: mvn -Psoak -Dskip.unit.tests -pl verification/bookshop -am verify")
-                .append(Repertoire.chosen().isMixed() ? " -Dprobe.repertoire=mixed" : "")
+                .append(" -Dprobe.repertoire=" + System.getProperty(Repertoire.PROPERTY, "whole"))
                 .append(" -Dit.test=ProbeKillsIT -Dprobe.kills=%d -Dprobe.first=%d -Dprobe.kills.runs=%d\n"
                         .formatted(
                                 INTERVAL,

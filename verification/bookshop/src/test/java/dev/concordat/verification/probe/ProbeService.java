@@ -71,7 +71,7 @@ class ProbeService {
 
         @PostMapping("/begin/{run}/{seed}")
         void begin(@PathVariable("run") String run, @PathVariable("seed") long seed) {
-            interpreter.run(new PlanDraw(seed, Repertoire.chosen()).draw(), Runs.of(run));
+            interpreter.run(Repertoire.chosen().plan(seed), Runs.of(run));
         }
 
         @GetMapping("/actuator/health/readiness")

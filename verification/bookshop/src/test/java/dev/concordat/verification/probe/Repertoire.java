@@ -28,7 +28,8 @@ record Repertoire(
         List<Handler> handlers,
         List<Answer> answers,
         List<Threads> threads,
-        List<Scope> scopes) {
+        List<Scope> scopes,
+        boolean isTicketShop) {
 
     static final String PROPERTY = "probe.repertoire";
 
@@ -38,8 +39,18 @@ record Repertoire(
             case "whole" -> whole();
             case "local" -> local();
             case "mixed" -> mixed();
-            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local or mixed");
+            case "tickets" -> tickets();
+            default -> throw new IllegalArgumentException(PROPERTY + " must be whole, local, mixed or tickets");
         };
+    }
+
+    /** Returns the repertoire of the ticket shop, whose other choices {@link TicketPlans} makes. */
+    static Repertoire tickets() {
+        return with(List.of(Means.MESSAGE, Means.LONE_MESSAGE), true);
+    }
+
+    Plan plan(long seed) {
+        return isTicketShop ? new TicketPlans(seed).generate() : new PlanDraw(seed, this).draw();
     }
 
     /** Whether the plans need the {@link MixedServers}. */
@@ -58,15 +69,15 @@ record Repertoire(
                 Means.LONE_MESSAGE,
                 Means.TCC,
                 Means.EXTERNAL_TCC));
-        return with(List.copyOf(means));
+        return with(List.copyOf(means), false);
     }
 
     /** Returns all choices that need only PostgreSQL. */
     static Repertoire whole() {
-        return with(List.copyOf(EnumSet.range(Means.JDBC, Means.AUTO_COMMIT_FUNCTION)));
+        return with(List.copyOf(EnumSet.range(Means.JDBC, Means.AUTO_COMMIT_FUNCTION)), false);
     }
 
-    private static Repertoire with(List<Means> means) {
+    private static Repertoire with(List<Means> means, boolean isTicketShop) {
         return new Repertoire(
                 List.of(Store.values()),
                 means,
@@ -77,7 +88,8 @@ record Repertoire(
                 List.of(Handler.values()),
                 List.of(Answer.values()),
                 List.of(Threads.values()),
-                List.of(Scope.values()));
+                List.of(Scope.values()),
+                isTicketShop);
     }
 
     /**
@@ -95,6 +107,7 @@ record Repertoire(
                 List.of(Handler.PLAIN, Handler.CALLABLE),
                 List.of(Answer.DONE),
                 List.of(),
-                whole.scopes());
+                whole.scopes(),
+                false);
     }
 }

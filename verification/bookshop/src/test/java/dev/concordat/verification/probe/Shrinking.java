@@ -98,6 +98,8 @@ final class Shrinking {
             case Step.Call call -> simplerCalls(call);
             case Step.Together together ->
                 within(together.steps(), steps -> new Step.Together(together.threads(), steps));
+            case Step.Ticketing ticketing ->
+                within(ticketing.steps(), steps -> new Step.Ticketing(ticketing.operation(), ticketing.draft(), steps));
             case Step.Again again ->
                 simpler(again.step()).stream().<Step>map(Step.Again::new).toList();
             case Step.Apart apart ->

@@ -123,6 +123,25 @@ sealed interface Step extends Serializable {
         }
     }
 
+    /**
+     * An operation of the ticket shop.
+     *
+     * @param operation the operation
+     * @param draft the draft ticket that it pays, or an empty string
+     * @param steps the work between the change of that ticket and its save
+     */
+    record Ticketing(TicketOperation operation, String draft, List<Step> steps) implements Step {
+
+        public Ticketing {
+            steps = List.copyOf(steps);
+        }
+
+        @Override
+        public boolean isHarmless() {
+            return operation != TicketOperation.RESERVE_SOLD_OUT;
+        }
+    }
+
     /** A database of a service. */
     enum Store {
         DEFAULT,
