@@ -32,6 +32,11 @@ class AnnotationPlacementTest {
         public final void run() {}
     }
 
+    @ToleratesRollback
+    static class FinalMethodOfAnnotatedClass {
+        public final void run() {}
+    }
+
     static class StaticMethod {
         @ToleratesRollback
         static void run() {}
@@ -84,15 +89,18 @@ class AnnotationPlacementTest {
     @ValueSource(
             classes = {
                 FinalMethod.class,
+                FinalMethodOfAnnotatedClass.class,
                 StaticMethod.class,
                 PrivateMethod.class,
                 Initializer.class,
                 ClientFactory.class
             })
     void annotationWithoutEffectStopsTheStart(Class<?> bean) {
-        application.withBean(bean).run(context -> assertThat(context)
-                .getFailure()
-                .hasMessageContainingAll("has no effect on", ".run, because"));
+        application
+                .withBean(ToleratesRollbackPostProcessor.class)
+                .withBean(bean)
+                .run(context ->
+                        assertThat(context).getFailure().hasMessageContainingAll("has no effect on", ".run, because"));
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.springframework.beans.factory.FactoryBean;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.util.ClassUtils;
@@ -60,13 +61,19 @@ public record AnnotationPlacement(ConfigurableListableBeanFactory beans) impleme
 
     private static void check(Method method, @Nullable Object bean, boolean generated) {
         MergedAnnotations present = MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY);
+        int modifiers = method.getModifiers();
         for (Class<? extends Annotation> annotation : ANNOTATIONS) {
-            if (!present.isPresent(annotation)) {
+            boolean throughClass = AopUtils.isCglibProxy(bean)
+                    && Modifier.isPublic(modifiers)
+                    && Modifier.isFinal(modifiers)
+                    && !Modifier.isStatic(modifiers)
+                    && AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), annotation);
+            if (!present.isPresent(annotation) && !throughClass) {
                 continue;
             }
             String subject = "@" + annotation.getSimpleName() + " has no effect on "
                     + ClassUtils.getQualifiedMethodName(method) + ", because ";
-            int modifiers = method.getModifiers();
+
             if (Modifier.isPrivate(modifiers)
                     || Modifier.isStatic(modifiers)
                     || (Modifier.isFinal(modifiers) && (AopUtils.isCglibProxy(bean) || !isInInterface(method, bean)))) {
