@@ -75,8 +75,12 @@ final class HibernateTenant implements CurrentTenantIdentifierResolver<Object>, 
 
     @Override
     public @Nullable Object get() {
+        return tenantOf(this);
+    }
+
+    private @Nullable Object tenantOf(CurrentTenantIdentifierResolver<Object> source) {
         try {
-            return resolver.resolveCurrentTenantIdentifier();
+            return source.resolveCurrentTenantIdentifier();
         } catch (RuntimeException e) {
             LOG.debug("The thread has no tenant, bean={}", bean, e);
             return null;
@@ -86,7 +90,7 @@ final class HibernateTenant implements CurrentTenantIdentifierResolver<Object>, 
     @Override
     public Runnable set(Object tenant) {
         Thread thread = Thread.currentThread();
-        Restored previous = restored.put(thread, new Restored(tenant, get()));
+        Restored previous = restored.put(thread, new Restored(tenant, tenantOf(resolver)));
         return () -> restored.compute(thread, (key, current) -> previous);
     }
 
@@ -94,7 +98,7 @@ final class HibernateTenant implements CurrentTenantIdentifierResolver<Object>, 
     public Object resolveCurrentTenantIdentifier() {
         Restored ofTry = restored.get(Thread.currentThread());
         // A handler may switch to another tenant for a nested transaction.
-        return ofTry != null && Objects.equals(get(), ofTry.replaced())
+        return ofTry != null && Objects.equals(tenantOf(resolver), ofTry.replaced())
                 ? ofTry.tenant()
                 : resolver.resolveCurrentTenantIdentifier();
     }

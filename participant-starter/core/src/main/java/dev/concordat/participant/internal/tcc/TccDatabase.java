@@ -40,6 +40,11 @@ final class TccDatabase {
         store = created;
     }
 
+    /** Whether a method of this version uses the database. */
+    boolean isUsed() {
+        return store.equals(created);
+    }
+
     /** Work in a local transaction. */
     @FunctionalInterface
     interface Work<T extends @Nullable Object, E extends Throwable> {

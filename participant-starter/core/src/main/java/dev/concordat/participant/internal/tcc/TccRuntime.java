@@ -151,7 +151,8 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
                 Math.max(0, System.currentTimeMillis() - retention.toMillis()), new byte[TransactionId.RANDOM_BYTES]);
         for (TccResource resource : resources.all()) {
             TccDatabase database = resource.database();
-            boolean more = database.isSupported();
+            // A database that no method uses may be read-only, such as a replica.
+            boolean more = database.isUsed() && database.isSupported();
             while (more && !Thread.currentThread().isInterrupted()) {
                 more = database.onRecords(status -> database.store().purge(before, PURGE_BATCH)) == PURGE_BATCH;
             }
