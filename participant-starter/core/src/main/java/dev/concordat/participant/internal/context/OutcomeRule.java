@@ -35,7 +35,7 @@ final class OutcomeRule {
 
     /** Returns whether the callback must wait for the outcome. Otherwise it runs on the thread that registered it. */
     static boolean waits(TransactionSynchronization callback) {
-        return WAITS.get(callback.getClass());
+        return !OutboxCapture.covers(callback) && WAITS.get(callback.getClass());
     }
 
     static boolean decide(Class<?> type) {
