@@ -46,6 +46,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- The compiler reads these annotations on the properties of Spring Cloud Stream. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.springframework</groupId>
       <artifactId>spring-jms</artifactId>

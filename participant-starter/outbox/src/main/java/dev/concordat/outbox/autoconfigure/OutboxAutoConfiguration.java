@@ -1,6 +1,7 @@
 package dev.concordat.outbox.autoconfigure;
 
 import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.capture.DirectSendPostProcessor;
 import dev.concordat.outbox.internal.capture.HeldBranches;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.jms.JmsPostProcessor;
@@ -13,6 +14,7 @@ import dev.concordat.outbox.internal.relay.Relays;
 import dev.concordat.outbox.internal.store.HeldRows;
 import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
+import dev.concordat.outbox.internal.stream.StreamCapture;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
@@ -100,6 +102,20 @@ class OutboxAutoConfiguration {
                 channels,
                 new RelaySettings(
                         properties.pollInterval(), properties.batchSize(), hook.getIfAvailable(() -> RelayHook.NONE)));
+    }
+
+    @Bean
+    static DirectSendPostProcessor concordatDirectSendPostProcessor() {
+        return new DirectSendPostProcessor();
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.stream.binder.DefaultBinderFactory")
+    static class StreamConfiguration {
+        @Bean
+        StreamCapture concordatStreamCapture(ListableBeanFactory beans) {
+            return new StreamCapture(beans);
+        }
     }
 
     @Configuration(proxyBeanMethods = false)

@@ -10,8 +10,8 @@ public interface Channel {
     String name();
 
     /**
-     * Publishes the messages of each lane in order, and reports every acknowledgement and failure. A failure ends its
-     * lane. The relays of several databases call this concurrently.
+     * Publishes messages to one destination, each lane in order, and reports every acknowledgement and failure. A failure ends
+     * its lane. Calls are concurrent, and one that blocks must not block those for other destinations.
      *
      * @throws Exception if the broker is unreachable; what was reported before still counts
      */

@@ -10,9 +10,11 @@ import dev.concordat.test.PublishedMessage;
 import dev.concordat.test.internal.coordinator.Wait;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.AnnotatedBeanDefinitionReader;
@@ -27,7 +29,10 @@ final class OutboxRecorder implements RelayHook, Messages {
 
     private final boolean stubbed;
     private final ApplicationContext context;
-    private final Map<String, PublishedMessage> published = Collections.synchronizedMap(new LinkedHashMap<>());
+    private final Map<String, PublishedMessage> published = new ConcurrentHashMap<>();
+
+    /** The ids in the order in which the relay first read them, which does not depend on the speed of each destination. */
+    private final Set<String> order = Collections.synchronizedSet(new LinkedHashSet<>());
 
     static void register(AnnotatedBeanDefinitionReader reader, boolean stubbed, ApplicationContext context) {
         reader.registerBean(OutboxRecorder.class, () -> new OutboxRecorder(stubbed, context));
@@ -42,6 +47,16 @@ final class OutboxRecorder implements RelayHook, Messages {
     @Override
     public String owner(String participant) {
         return participant + context.getBean(ContextCoordinator.class).suffix();
+    }
+
+    @Override
+    public boolean replacesBrokers() {
+        return stubbed;
+    }
+
+    @Override
+    public void beforePublish(List<Message> messages) {
+        messages.forEach(message -> order.add(message.id()));
     }
 
     @Override
@@ -70,7 +85,9 @@ final class OutboxRecorder implements RelayHook, Messages {
     public List<PublishedMessage> published() {
         Wait.until(TIMEOUT, () -> backlogs().allMatch(backlog -> backlog.messages() == 0 || backlog.failing() > 0));
         Wait.until(FAILING_GRACE, () -> backlogs().allMatch(backlog -> backlog.messages() == 0));
-        return List.copyOf(published.values());
+        return List.copyOf(order).stream()
+                .flatMap(id -> Stream.ofNullable(published.get(id)))
+                .toList();
     }
 
     @Override
@@ -87,6 +104,7 @@ final class OutboxRecorder implements RelayHook, Messages {
     @Override
     public void reset() {
         published.clear();
+        order.clear();
     }
 
     private Stream<OutboxStore.Backlog> backlogs() {

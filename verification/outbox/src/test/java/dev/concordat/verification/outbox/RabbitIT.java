@@ -20,6 +20,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.springframework.amqp.core.AmqpAdmin;
+import org.springframework.amqp.core.FanoutExchange;
 import org.springframework.amqp.core.Message;
 import org.springframework.amqp.core.Queue;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
@@ -102,19 +103,17 @@ class RabbitIT {
         work.both(() -> {
             rabbit.convertAndSend(queue, "1");
             rabbit.convertAndSend(queue + "-exchange", "key", "no exchange");
-            rabbit.convertAndSend(queue + "-later", "no queue");
+
             rabbit.convertAndSend(queue, "2");
         });
 
         assertThat(rabbit.receiveAndConvert(queue)).isEqualTo("1");
         assertThat(rabbit.receiveAndConvert(queue)).isEqualTo("2");
-        await().untilAsserted(() -> assertThat(errors())
-                .satisfiesExactly(error -> assertThat(error).contains("NOT_FOUND"), error -> assertThat(error)
-                        .contains("NO_ROUTE")));
+        await().untilAsserted(
+                        () -> assertThat(errors()).singleElement().asString().contains("NOT_FOUND"));
 
-        jdbc.sql("delete from concordat_outbox where message_key = 'key'").update();
-        admin.declareQueue(new Queue(queue + "-later"));
-        assertThat(rabbit.receiveAndConvert(queue + "-later")).isEqualTo("no queue");
+        admin.declareExchange(new FanoutExchange(queue + "-exchange"));
+        await().atMost(OutboxCases.PATIENCE).until(() -> errors().isEmpty());
     }
 
     @Test

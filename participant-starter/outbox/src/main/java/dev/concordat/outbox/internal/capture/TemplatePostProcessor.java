@@ -18,18 +18,21 @@ public abstract class TemplatePostProcessor<T> implements BeanPostProcessor, Sma
         this.beans = beans;
     }
 
-    /** Registers the template's channel, and returns the interceptor for its calls. */
-    protected abstract MethodInterceptor capture(T template, String name);
+    /** Registers the template's channel, and returns its proxy. */
+    protected abstract T capture(T template, String name);
 
     @Override
     public Object postProcessAfterInitialization(Object bean, String name) {
-        if (!type.isInstance(bean)) {
-            return bean;
-        }
-        ProxyFactory proxy = new ProxyFactory(bean);
+        return type.isInstance(bean) ? capture(type.cast(bean), name) : bean;
+    }
+
+    /** Returns a proxy of the target's class. */
+    @SuppressWarnings("unchecked")
+    public static <T> T proxy(T target, MethodInterceptor interceptor) {
+        ProxyFactory proxy = new ProxyFactory(target);
         proxy.setProxyTargetClass(true);
-        proxy.addAdvice(capture(type.cast(bean), name));
-        return proxy.getProxy(bean.getClass().getClassLoader());
+        proxy.addAdvice(interceptor);
+        return (T) proxy.getProxy(target.getClass().getClassLoader());
     }
 
     /** Creates lazy templates too, because stored messages may be waiting for their channels. */

@@ -2,6 +2,7 @@ package dev.concordat.outbox.internal.jms;
 
 import dev.concordat.outbox.internal.capture.Outbox;
 import jakarta.jms.DeliveryMode;
+import jakarta.jms.JMSException;
 import jakarta.jms.MapMessage;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -48,7 +49,11 @@ final class DraftMessage {
         return StoringConnections.implement(type, draft::call);
     }
 
-    private @Nullable Object call(String method, @Nullable Object[] arguments) throws IOException {
+    private @Nullable Object call(String method, @Nullable Object[] arguments) throws IOException, JMSException {
+        if (method.startsWith("setJMSCorrelationID")) {
+            // The text and the bytes are one header.
+            headers.keySet().removeIf(name -> name.startsWith("JMSCorrelationID"));
+        }
         if (method.startsWith("JMS", 3)) {
             return access(headers, method.substring(3), method, arguments, 0);
         }
@@ -82,7 +87,7 @@ final class DraftMessage {
         return null;
     }
 
-    private @Nullable Object body(String method, @Nullable Object[] arguments) throws IOException {
+    private @Nullable Object body(String method, @Nullable Object[] arguments) throws IOException, JMSException {
         if (method.startsWith("write")) {
             write(method, arguments);
         } else if (isMap && arguments.length == 4) {
@@ -101,19 +106,22 @@ final class DraftMessage {
         return null;
     }
 
-    /** Handles a getter or setter. Numbers are not converted between types, as they are for received messages. */
+    /** Handles a getter or setter. */
     private static @Nullable Object access(
             Map<String, @Nullable Object> values,
             String name,
             String method,
             @Nullable Object[] arguments,
-            int position) {
+            int position)
+            throws JMSException {
         if (method.startsWith("set")) {
+            if (position > 0 && (arguments[0] == null || name.isEmpty())) {
+                throw new IllegalArgumentException("The name of a JMS property or map entry must not be null or empty");
+            }
             values.put(name, arguments[position] instanceof byte[] array ? array.clone() : arguments[position]);
             return null;
         }
-        Object found = values.get(name);
-        return found != null && method.startsWith("getString") ? found.toString() : found;
+        return JmsConversions.convert(values.get(name), method.substring(3).replace("Property", ""));
     }
 
     private void write(String method, @Nullable Object[] arguments) throws IOException {

@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.participant.internal.context.BranchScope;
 import jakarta.jms.Connection;
 import jakarta.jms.ConnectionFactory;
+import jakarta.jms.Session;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.Set;
@@ -32,11 +33,13 @@ final class JmsCapture implements MethodInterceptor {
             (session, name, pubSub) -> new StoredDestination(name, pubSub, true).proxy();
 
     private final JmsTemplate template;
+    private final StoringConnections connections;
     private final ConnectionFactory storing;
 
-    JmsCapture(JmsTemplate template, ConnectionFactory storing) {
+    JmsCapture(JmsTemplate template, StoringConnections connections) {
         this.template = template;
-        this.storing = storing;
+        this.connections = connections;
+        this.storing = connections.factory();
     }
 
     @Override
@@ -58,18 +61,28 @@ final class JmsCapture implements MethodInterceptor {
         copy.setConnectionFactory(storing);
         copy.setDestinationResolver(BY_NAME);
         copy.setSessionTransacted(false);
-        // With a session bound already, Spring registers no synchronization, which the starter would warn about.
-        boolean bind = !method.startsWith("get") && !TransactionSynchronizationManager.hasResource(storing);
-        if (bind) {
-            Connection connection = storing.createConnection();
-            TransactionSynchronizationManager.bindResource(
-                    storing, new JmsResourceHolder(connection, connection.createSession()));
-        }
+        return method.startsWith("get")
+                ? AopUtils.invokeJoinpointUsingReflection(copy, call.getMethod(), call.getArguments())
+                : invokeInSession(copy, call);
+    }
+
+    /** With a session bound already, Spring registers no synchronization, which the starter would warn about. */
+    private @Nullable Object invokeInSession(JmsTemplate copy, MethodInvocation call) throws Throwable {
+        boolean transacted =
+                template.isSessionTransacted() && call.getMethod().getName().equals("execute");
+        Connection connection = storing.createConnection();
+        Session session = transacted ? connections.transactedSession() : connection.createSession();
+        Object outer = TransactionSynchronizationManager.unbindResourceIfPossible(storing);
+        TransactionSynchronizationManager.bindResource(storing, new JmsResourceHolder(connection, session));
         try {
-            return AopUtils.invokeJoinpointUsingReflection(copy, call.getMethod(), call.getArguments());
+            Object result = AopUtils.invokeJoinpointUsingReflection(copy, call.getMethod(), call.getArguments());
+            // After an exception, uncommitted messages are dropped, unless they belong to a local transaction.
+            session.commit();
+            return result;
         } finally {
-            if (bind) {
-                TransactionSynchronizationManager.unbindResource(storing);
+            TransactionSynchronizationManager.unbindResource(storing);
+            if (outer != null) {
+                TransactionSynchronizationManager.bindResource(storing, outer);
             }
         }
     }

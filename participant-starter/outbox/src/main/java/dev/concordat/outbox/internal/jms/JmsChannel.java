@@ -4,6 +4,7 @@ import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.Receipts;
 import jakarta.jms.Connection;
+import jakarta.jms.ConnectionFactory;
 import jakarta.jms.Destination;
 import jakarta.jms.JMSException;
 import jakarta.jms.MessageProducer;
@@ -14,15 +15,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.destination.DestinationResolver;
 
 /**
  * Publishes through a template's connection factory. The session is not transacted: Artemis commits a transaction even if it has
- * rejected one of its sends, whereas a plain persistent send waits for the broker's response.
+ * rejected one of its sends, whereas a blocking send waits for the broker's response.
  */
 final class JmsChannel implements Channel {
 
+    private static final Logger LOG = LoggerFactory.getLogger(JmsChannel.class);
+    private static final int MAX_WARNINGS = 100;
+
+    private final Set<String> skipped = ConcurrentHashMap.newKeySet();
     private final String name;
     private final JmsTemplate template;
 
@@ -38,13 +47,22 @@ final class JmsChannel implements Channel {
 
     @Override
     public void publish(List<Message> messages, Receipts receipts) throws JMSException {
-        try (Connection connection =
-                        Objects.requireNonNull(template.getConnectionFactory()).createConnection();
+        ConnectionFactory factory = Objects.requireNonNull(template.getConnectionFactory());
+        try (Connection connection = factory.createConnection();
                 Session session = connection.createSession(false, Session.AUTO_ACKNOWLEDGE);
-                MessageProducer producer = session.createProducer(null)) {
+                MessageProducer producer = BlockingProducers.create(session)) {
+            if (!template.isMessageIdEnabled()) {
+                producer.setDisableMessageID(true);
+            }
+            if (!template.isMessageTimestampEnabled()) {
+                producer.setDisableMessageTimestamp(true);
+            }
             Map<StoredDestination, Destination> resolved = new HashMap<>();
             for (Message message : messages) {
-                if (receipts.isBlocked(message) || Thread.currentThread().isInterrupted()) {
+                if (Thread.currentThread().isInterrupted() || !factory.equals(template.getConnectionFactory())) {
+                    return;
+                }
+                if (receipts.isBlocked(message)) {
                     continue;
                 }
                 try {
@@ -66,15 +84,32 @@ final class JmsChannel implements Channel {
             resolved.put(envelope.destination(), envelope.destination().resolve(session, resolver));
         }
         JmsEnvelope.Delivery delivery = envelope.delivery();
-        if (delivery.delay() != producer.getDeliveryDelay()) {
+        // A provider without delivery delays, such as ActiveMQ Classic, throws from both accessors.
+        if (delivery.delay() > 0) {
             producer.setDeliveryDelay(delivery.delay());
         }
-        producer.send(
-                resolved.get(envelope.destination()),
-                envelope.create(session, resolver, message.payload()),
-                delivery.mode(),
-                delivery.priority(),
-                delivery.timeToLive());
+        try {
+            producer.send(
+                    resolved.get(envelope.destination()),
+                    envelope.create(session, resolver, message.payload(), this::reportSkipped),
+                    delivery.mode(),
+                    delivery.priority(),
+                    delivery.timeToLive());
+        } finally {
+            if (delivery.delay() > 0) {
+                producer.setDeliveryDelay(0);
+            }
+        }
+    }
+
+    private void reportSkipped(String property, Exception rejection) {
+        if (skipped.size() < MAX_WARNINGS && skipped.add(property)) {
+            LOG.warn(
+                    "The JMS provider rejects a property, so messages are published without it, channel={}, property={}, problem={}",
+                    name,
+                    property,
+                    rejection.toString());
+        }
     }
 
     @Override

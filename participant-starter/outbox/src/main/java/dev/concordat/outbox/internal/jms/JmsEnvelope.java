@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.core.serializer.DefaultDeserializer;
 import org.springframework.jms.support.JmsUtils;
@@ -39,6 +40,7 @@ record JmsEnvelope(
         Delivery delivery,
         Body body,
         @Nullable String correlationId,
+        byte @Nullable [] correlationBytes,
         @Nullable String type,
         @Nullable StoredDestination replyTo,
         List<TypedValue> properties,
@@ -85,6 +87,7 @@ record JmsEnvelope(
                     delivery,
                     body(sent),
                     sent.getJMSCorrelationID(),
+                    sent.getJMSCorrelationID() == null ? sent.getJMSCorrelationIDAsBytes() : null,
                     sent.getJMSType(),
                     sent.getJMSReplyTo() == null ? null : StoredDestination.of(sent.getJMSReplyTo()),
                     properties.entrySet().stream()
@@ -131,8 +134,12 @@ record JmsEnvelope(
         return sent instanceof BytesMessage ? sent.getBody(byte[].class) : null;
     }
 
-    /** Creates the provider's message. */
-    jakarta.jms.Message create(Session session, DestinationResolver resolver, byte @Nullable [] payload)
+    /** Creates the provider's message. It skips the properties that the provider rejects, as Spring's header mapper does. */
+    jakarta.jms.Message create(
+            Session session,
+            DestinationResolver resolver,
+            byte @Nullable [] payload,
+            BiConsumer<String, Exception> onSkipped)
             throws JMSException, IOException {
         jakarta.jms.Message message =
                 switch (body) {
@@ -150,10 +157,17 @@ record JmsEnvelope(
             ((MapMessage) message).setObject(entry.name(), entry.value());
         }
         for (TypedValue property : properties) {
-            message.setObjectProperty(property.name(), property.value());
+            try {
+                message.setObjectProperty(property.name(), property.value());
+            } catch (JMSException | RuntimeException e) {
+                onSkipped.accept(property.name(), e);
+            }
         }
         if (correlationId != null) {
             message.setJMSCorrelationID(correlationId);
+        }
+        if (correlationBytes != null) {
+            message.setJMSCorrelationIDAsBytes(correlationBytes);
         }
         if (type != null) {
             message.setJMSType(type);

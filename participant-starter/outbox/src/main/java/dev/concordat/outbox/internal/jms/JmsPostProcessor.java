@@ -3,7 +3,6 @@ package dev.concordat.outbox.internal.jms;
 import dev.concordat.outbox.internal.Channels;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
-import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.jms.core.JmsTemplate;
 
@@ -19,9 +18,11 @@ public final class JmsPostProcessor extends TemplatePostProcessor<JmsTemplate> {
     }
 
     @Override
-    protected MethodInterceptor capture(JmsTemplate template, String name) {
+    protected JmsTemplate capture(JmsTemplate template, String name) {
         JmsChannel channel = new JmsChannel("jms:" + name, template);
         beans.getBean(Channels.class).add(channel);
-        return new JmsCapture(template, new StoringConnections(channel.name(), beans.getBean(Outbox.class)).factory());
+        return proxy(
+                template,
+                new JmsCapture(template, new StoringConnections(channel.name(), beans.getBean(Outbox.class))));
     }
 }

@@ -7,6 +7,8 @@ import jakarta.jms.Queue;
 import jakarta.jms.Session;
 import jakarta.jms.Topic;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.jms.support.destination.DestinationResolver;
 
 /**
@@ -37,7 +39,7 @@ record StoredDestination(String name, boolean topic, boolean logical) {
         if (destination instanceof NamedTopic named) {
             return named.stored();
         }
-        if (destination instanceof Queue queue) {
+        if (destination instanceof Queue queue && !(destination instanceof Topic && isTopic(queue))) {
             return new StoredDestination(queue.getQueueName(), false, false);
         }
         if (destination instanceof Topic named) {
@@ -45,6 +47,16 @@ record StoredDestination(String name, boolean topic, boolean logical) {
         }
         throw Outbox.refusal(
                 "the JMS destination " + destination + " is neither a queue nor a topic. Send to it by name");
+    }
+
+    /** Classifies a destination that implements both interfaces, as those of RabbitMQ's JMS client do. */
+    private static boolean isTopic(Queue destination) {
+        BeanWrapper properties = new BeanWrapperImpl(destination);
+        if (properties.isReadableProperty("amqp") && Boolean.TRUE.equals(properties.getPropertyValue("amqp"))) {
+            throw Outbox.refusal("the outbox cannot recreate the JMS destination " + destination
+                    + " from its name. Send to it by name, and return it from the template's DestinationResolver");
+        }
+        return properties.isReadableProperty("queue") && Boolean.FALSE.equals(properties.getPropertyValue("queue"));
     }
 
     /** Returns a destination that only the outbox understands. */

@@ -19,10 +19,14 @@ import java.lang.reflect.Proxy;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a JMS provider that sending needs. It stores messages in the outbox and contacts no broker. */
 final class StoringConnections {
+
+    private static final int MAX_PRIORITY = 9;
 
     private final String channel;
     private final Outbox outbox;
@@ -51,15 +55,30 @@ final class StoringConnections {
 
     private @Nullable Object connection(String method, @Nullable Object[] arguments) {
         return switch (method) {
-            case "createSession" -> implement(Session.class, this::session);
+            case "createSession" -> implement(Session.class, (name, values) -> session(name, values, outbox::send));
             case "start", "stop", "close" -> null;
             default -> throw Outbox.unsupported("Connection." + method);
         };
     }
 
-    private @Nullable Object session(String method, @Nullable Object[] arguments) throws JMSException {
+    /** Returns a session whose rollback withholds its messages. */
+    Session transactedSession() {
+        SessionTransaction transaction = new SessionTransaction(outbox);
+        return implement(Session.class, (method, arguments) -> switch (method) {
+            case "commit", "rollback" -> {
+                transaction.end(method.equals("commit"));
+                yield null;
+            }
+            case "getTransacted" -> true;
+            case "getAcknowledgeMode" -> Session.SESSION_TRANSACTED;
+            default -> session(method, arguments, transaction::send);
+        });
+    }
+
+    private @Nullable Object session(String method, @Nullable Object[] arguments, Consumer<Outbox.Encoder> store)
+            throws JMSException {
         return switch (method) {
-            case "createProducer" -> producer((Destination) arguments[0]);
+            case "createProducer" -> producer((Destination) arguments[0], store);
             case "createQueue", "createTopic" ->
                 new StoredDestination(String.valueOf(arguments[0]), method.equals("createTopic"), false).proxy();
             case "createMessage" -> DraftMessage.create(jakarta.jms.Message.class, arguments);
@@ -76,7 +95,7 @@ final class StoringConnections {
         };
     }
 
-    private MessageProducer producer(@Nullable Destination fixed) {
+    private MessageProducer producer(@Nullable Destination fixed, Consumer<Outbox.Encoder> store) {
         Map<String, @Nullable Object> settings = new HashMap<>(Map.of(
                 "DeliveryMode",
                 DeliveryMode.PERSISTENT,
@@ -91,14 +110,16 @@ final class StoringConnections {
             if (method.startsWith("set")) {
                 settings.put(method.substring(3), arguments[0]);
             } else if (method.equals("send")) {
-                send(new HashMap<>(settings), arguments);
+                send(new HashMap<>(settings), arguments, store);
             }
             return method.startsWith("get") ? settings.get(method.substring(3)) : null;
         });
     }
 
     /** All overloads have the form [destination,] message [, deliveryMode, priority, timeToLive]. */
-    private void send(Map<String, @Nullable Object> settings, @Nullable Object[] arguments) throws JMSException {
+    private void send(
+            Map<String, @Nullable Object> settings, @Nullable Object[] arguments, Consumer<Outbox.Encoder> store)
+            throws JMSException {
         if (arguments[arguments.length - 1] instanceof CompletionListener) {
             throw Outbox.unsupported("An asynchronous send");
         }
@@ -115,7 +136,35 @@ final class StoringConnections {
                 number(settings, "DeliveryDelay").longValue());
         StoredDestination destination = StoredDestination.of(first == 1 ? arguments[0] : settings.get("Destination"));
         jakarta.jms.Message message = (jakarta.jms.Message) Objects.requireNonNull(arguments[first]);
-        outbox.send((id, trace) -> JmsEnvelope.encode(message, destination, delivery, channel, id, trace));
+        if (delivery.priority() < 0
+                || delivery.priority() > MAX_PRIORITY
+                || (delivery.mode() != DeliveryMode.PERSISTENT && delivery.mode() != DeliveryMode.NON_PERSISTENT)) {
+            throw new JMSException(
+                    "JMS allows the priorities 0 to 9 and the delivery modes 1 and 2, but the message has " + delivery);
+        }
+        AtomicReference<String> assigned = new AtomicReference<>();
+        store.accept((id, trace) -> {
+            assigned.set(id);
+            return JmsEnvelope.encode(message, destination, delivery, channel, id, trace);
+        });
+        // A provider's own message, which the application forwards, accepts only that provider's values.
+        if (Proxy.isProxyClass(message.getClass())) {
+            setSendHeaders(message, "ID:" + assigned.get(), destination, delivery);
+        }
+    }
+
+    /** Sets the headers that a provider sets during a send. */
+    private static void setSendHeaders(
+            jakarta.jms.Message message, String id, StoredDestination destination, JmsEnvelope.Delivery delivery)
+            throws JMSException {
+        long now = System.currentTimeMillis();
+        message.setJMSMessageID(id);
+        message.setJMSDestination(destination.proxy());
+        message.setJMSDeliveryMode(delivery.mode());
+        message.setJMSPriority(delivery.priority());
+        message.setJMSTimestamp(now);
+        message.setJMSDeliveryTime(now + delivery.delay());
+        message.setJMSExpiration(delivery.timeToLive() > 0 ? now + delivery.timeToLive() : 0);
     }
 
     private static Number number(Map<String, @Nullable Object> settings, String name) {

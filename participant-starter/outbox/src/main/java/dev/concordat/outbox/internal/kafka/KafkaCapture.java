@@ -1,8 +1,11 @@
 package dev.concordat.outbox.internal.kafka;
 
+import dev.concordat.outbox.internal.Message;
 import dev.concordat.outbox.internal.capture.BrokerTransaction;
 import dev.concordat.outbox.internal.capture.Outbox;
+import dev.concordat.participant.internal.context.OutboxCapture;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,28 +27,44 @@ import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /** Wraps a factory's producers, so that they store records in the outbox while a global transaction is active. */
-final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V> {
+public final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V>, OutboxCapture {
 
     private final ProducerFactory<K, V> factory;
     private final String channel;
+    private final @Nullable String binding;
     private final Outbox outbox;
 
-    KafkaCapture(ProducerFactory<K, V> factory, String channel, Outbox outbox) {
+    private KafkaCapture(ProducerFactory<K, V> factory, String channel, @Nullable String binding, Outbox outbox) {
         this.factory = factory;
         this.channel = channel;
+        this.binding = binding;
         this.outbox = outbox;
     }
 
+    /** Captures the producers that a factory creates from now on; returns false if they are captured already. */
+    public static <K, V> boolean install(
+            ProducerFactory<K, V> factory, String channel, @Nullable String binding, Outbox outbox) {
+        List<ProducerPostProcessor<K, V>> others = List.copyOf(factory.getPostProcessors());
+        if (others.stream().anyMatch(other -> other instanceof KafkaCapture<K, V> own && own.belongsTo(factory))) {
+            return false;
+        }
+        // The capture comes first, because it needs the client's own producer. A copied factory has another's.
+        others.forEach(factory::removePostProcessor);
+        factory.addPostProcessor(new KafkaCapture<>(factory, channel, binding, outbox));
+        others.stream().filter(other -> !(other instanceof KafkaCapture)).forEach(factory::addPostProcessor);
+        return true;
+    }
+
     @SuppressWarnings("ReferenceEquality")
-    boolean belongsTo(ProducerFactory<?, ?> other) {
+    private boolean belongsTo(ProducerFactory<?, ?> other) {
         return factory == other;
     }
 
     @Override
     @SuppressWarnings({"unchecked", "ReferenceEquality"})
     public Producer<K, V> apply(Producer<K, V> producer) {
-        SingletonSupplier<RecordEncoder<K, V>> encoder =
-                SingletonSupplier.of(() -> new RecordEncoder<>(producer, factory.getConfigurationProperties()));
+        SingletonSupplier<RecordEncoder<K, V>> encoder = SingletonSupplier.of(
+                () -> new RecordEncoder<>(producer, factory.getConfigurationProperties(), binding));
         AtomicReference<@Nullable BrokerTransaction> transaction = new AtomicReference<>();
         return (Producer<K, V>) Proxy.newProxyInstance(
                 Producer.class.getClassLoader(), new Class<?>[] {Producer.class}, (self, method, arguments) -> {
@@ -82,20 +101,30 @@ final class KafkaCapture<K, V> implements ProducerPostProcessor<K, V> {
             throw Outbox.unsupported("sendAndReceive");
         }
         Consumer<Outbox.Encoder> target = transaction == null ? outbox::send : transaction::send;
-        target.accept((id, headers) -> encoder.encode(record, channel, id, headers));
-        RecordMetadata metadata = new RecordMetadata(
-                new TopicPartition(
-                        record.topic(),
-                        Objects.requireNonNullElse(record.partition(), RecordMetadata.UNKNOWN_PARTITION)),
-                -1,
-                0,
-                -1,
-                -1,
-                -1);
+        AtomicReference<Message> stored = new AtomicReference<>();
+        target.accept((id, headers) -> {
+            Message message = encoder.encode(record, channel, id, headers);
+            stored.set(message);
+            return message;
+        });
+        RecordMetadata metadata = metadata(Objects.requireNonNull(stored.get()));
         if (callback != null) {
             callback.onCompletion(metadata, null);
         }
         return CompletableFuture.completedFuture(metadata);
+    }
+
+    private static RecordMetadata metadata(Message stored) {
+        KafkaEnvelope envelope = KafkaEnvelope.of(stored);
+        return new RecordMetadata(
+                new TopicPartition(
+                        envelope.topic(),
+                        Objects.requireNonNullElse(envelope.partition(), RecordMetadata.UNKNOWN_PARTITION)),
+                -1,
+                0,
+                envelope.timestamp(),
+                envelope.key() == null ? -1 : envelope.key().length,
+                stored.payload() == null ? -1 : stored.payload().length);
     }
 
     /** A record may name a reply topic without its sender waiting for the reply. */

@@ -1,18 +1,19 @@
 package dev.concordat.outbox.internal.kafka;
 
 import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.capture.Outbox;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.kafka.core.KafkaTemplate;
 import org.springframework.kafka.core.ProducerFactory;
-import org.springframework.kafka.core.ProducerPostProcessor;
 import org.springframework.kafka.core.RoutingKafkaTemplate;
+import org.springframework.kafka.transaction.KafkaAwareTransactionManager;
 
-/** Adds the outbox to the producers of every factory that is a bean or belongs to a template bean. */
+/** Adds the outbox to the producers of every factory that is a bean or belongs to a template or transaction manager bean. */
 public final class KafkaPostProcessor implements BeanPostProcessor, SmartInitializingSingleton {
 
     private final ListableBeanFactory beans;
@@ -32,18 +33,11 @@ public final class KafkaPostProcessor implements BeanPostProcessor, SmartInitial
         return bean;
     }
 
-    private <K, V> void capture(ProducerFactory<K, V> factory, String name) {
-        List<ProducerPostProcessor<K, V>> others = new ArrayList<>(factory.getPostProcessors());
-        if (others.stream().anyMatch(other -> other instanceof KafkaCapture<K, V> own && own.belongsTo(factory))) {
-            return;
-        }
+    private void capture(ProducerFactory<?, ?> factory, String name) {
         KafkaChannel channel = new KafkaChannel("kafka:" + name, factory::getConfigurationProperties);
-        // The capture comes first, because it needs the client's own producer. A copied factory has inherited
-        // another's.
-        others.forEach(factory::removePostProcessor);
-        factory.addPostProcessor(new KafkaCapture<>(factory, channel.name(), beans.getBean(Outbox.class)));
-        others.stream().filter(other -> !(other instanceof KafkaCapture)).forEach(factory::addPostProcessor);
-        beans.getBean(Channels.class).add(channel);
+        if (KafkaCapture.install(factory, channel.name(), null, beans.getBean(Outbox.class))) {
+            beans.getBean(Channels.class).add(channel);
+        }
     }
 
     /** Creates lazy beans too, because stored messages may be waiting for their channels. */
@@ -51,5 +45,14 @@ public final class KafkaPostProcessor implements BeanPostProcessor, SmartInitial
     public void afterSingletonsInstantiated() {
         beans.getBeansOfType(ProducerFactory.class, false, true);
         beans.getBeansOfType(KafkaTemplate.class, false, true);
+        // These come last, so that a factory that has a bean or a template of its own keeps that name.
+        beans.getBeansOfType(KafkaAwareTransactionManager.class, false, true)
+                .forEach((name, manager) ->
+                        Optional.ofNullable(manager.getProducerFactory()).ifPresent(factory -> capture(factory, name)));
+        beans.getBeansOfType(RoutingKafkaTemplate.class, false, true).forEach((name, template) -> {
+            if (Fields.read(template, "factoryMatchers") instanceof Map<?, ?> routes) {
+                routes.forEach((topics, factory) -> capture((ProducerFactory<?, ?>) factory, name + ":" + topics));
+            }
+        });
     }
 }

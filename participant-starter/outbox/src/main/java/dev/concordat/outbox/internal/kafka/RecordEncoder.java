@@ -7,6 +7,7 @@ import dev.concordat.protocol.internal.json.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
@@ -15,7 +16,12 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.internals.ProducerInterceptors;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.serialization.IntegerSerializer;
+import org.apache.kafka.common.serialization.LongSerializer;
 import org.apache.kafka.common.serialization.Serializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.serialization.UUIDSerializer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.DirectFieldAccessor;
 
@@ -28,19 +34,28 @@ final class RecordEncoder<K, V> {
     /** An upper bound for the framing of one record, which counts towards the request size. */
     private static final int OVERHEAD_BYTES = 100;
 
+    /** The serializers whose keys the relay can restore for a custom partitioner. */
+    private static final Set<Class<?>> REVERSIBLE =
+            Set.of(StringSerializer.class, IntegerSerializer.class, LongSerializer.class, UUIDSerializer.class);
+
     private final Serializer<K> keys;
     private final Serializer<V> values;
     private final ProducerInterceptors<K, V> interceptors;
     private final int maxRequestSize;
+    private final boolean partitionerNeedsKey;
+    private final @Nullable String binding;
 
     @SuppressWarnings("unchecked")
-    RecordEncoder(Producer<K, V> producer, Map<String, Object> ofFactory) {
+    RecordEncoder(Producer<K, V> producer, Map<String, Object> ofFactory, @Nullable String binding) {
+        this.binding = binding;
         DirectFieldAccessor fields = new DirectFieldAccessor(producer);
         keys = (Serializer<K>) field(fields, "keySerializer");
         values = (Serializer<V>) field(fields, "valueSerializer");
         interceptors = (ProducerInterceptors<K, V>) field(fields, "interceptors");
         ProducerConfig config = (ProducerConfig) field(fields, "producerConfig");
         maxRequestSize = config.getInt(ProducerConfig.MAX_REQUEST_SIZE_CONFIG);
+        partitionerNeedsKey = config.getClass(ProducerConfig.PARTITIONER_CLASS_CONFIG) != null
+                && REVERSIBLE.contains(keys.getClass());
         String servers = ProducerConfig.BOOTSTRAP_SERVERS_CONFIG;
         if (!Objects.equals(config.originals().get(servers), ofFactory.get(servers))) {
             throw Outbox.refusal("the KafkaTemplate overrides " + servers
@@ -66,6 +81,7 @@ final class RecordEncoder<K, V> {
 
     Message encode(ProducerRecord<K, V> sent, String channel, String id, Map<String, String> trace) {
         ProducerRecord<K, V> record = interceptors.onSend(sent);
+        Topic.validate(record.topic());
         Headers headers = new RecordHeaders(record.headers().toArray());
         byte[] key = keys.serialize(record.topic(), headers, record.key());
         byte[] value = values.serialize(record.topic(), headers, record.value());
@@ -82,7 +98,11 @@ final class RecordEncoder<K, V> {
                 key,
                 Stream.of(headers.toArray())
                         .map(header -> new KafkaEnvelope.Header(header.key(), header.value()))
-                        .toList());
+                        .toList(),
+                partitionerNeedsKey && record.key() != null
+                        ? record.key().getClass().getName()
+                        : null,
+                binding);
         Message message = new Message(
                 id,
                 channel,
@@ -90,7 +110,7 @@ final class RecordEncoder<K, V> {
                 key == null ? null : new String(key, StandardCharsets.UTF_8),
                 lane(record, key, id),
                 Json.wire().write(envelope),
-                value);
+                value == null ? null : value.clone());
         if (message.size() + OVERHEAD_BYTES > maxRequestSize) {
             throw Outbox.refusal(
                     "the record to '" + record.topic() + "' has " + message.size()

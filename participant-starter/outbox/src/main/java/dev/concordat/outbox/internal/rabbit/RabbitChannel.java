@@ -1,27 +1,37 @@
 package dev.concordat.outbox.internal.rabbit;
 
+import com.rabbitmq.client.Return;
 import dev.concordat.outbox.OutboxHeaders;
 import dev.concordat.outbox.internal.Channel;
 import dev.concordat.outbox.internal.Message;
+import dev.concordat.outbox.internal.OrderedSends;
 import dev.concordat.outbox.internal.Receipts;
-import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
-import org.springframework.amqp.rabbit.connection.Connection;
-import org.springframework.amqp.rabbit.connection.ConnectionFactory;
+import java.util.WeakHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.amqp.rabbit.connection.PublisherCallbackChannel;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
 
-/** Publishes on a channel of its own, in AMQP transactions, so that it does not depend on the factory's confirm settings. */
-final class RabbitChannel implements Channel {
+/** Publishes through a template's connection factory, and reports returned messages as the template would. Thread-safe. */
+public final class RabbitChannel implements Channel {
+
+    private static final Logger LOG = LoggerFactory.getLogger(RabbitChannel.class);
 
     private final String name;
     private final RabbitTemplate template;
 
-    RabbitChannel(String name, RabbitTemplate template) {
+    /** The other templates that store messages for this channel. */
+    private final Set<RabbitTemplate> senders =
+            Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
+    /** Creates the channel of a template. */
+    public RabbitChannel(String name, RabbitTemplate template) {
         this.name = name;
         this.template = template;
     }
@@ -31,72 +41,42 @@ final class RabbitChannel implements Channel {
         return name;
     }
 
+    /** Lets another template receive the returns of its own messages. */
+    public void addSender(RabbitTemplate sender) {
+        senders.add(sender);
+    }
+
     @Override
-    public void publish(List<Message> messages, Receipts receipts) throws IOException {
-        List<Message> open = messages.stream()
-                .filter(message -> !receipts.isBlocked(message))
-                .toList();
-        Optional<String> rejection = open.isEmpty() ? Optional.empty() : commit(open, receipts);
-        if (rejection.isPresent() && open.size() == 1) {
-            receipts.failed(open.get(0), rejection.get());
-        } else if (rejection.isPresent()) {
-            // Halve the batch until the messages at fault are found.
-            publish(open.subList(0, open.size() / 2), receipts);
-            publish(open.subList(open.size() / 2, open.size()), receipts);
+    public void publish(List<Message> messages, Receipts receipts) throws InterruptedException {
+        List<Return> returns = Collections.synchronizedList(new ArrayList<>());
+        try (RabbitSender sender = new RabbitSender(template, returns::add)) {
+            new OrderedSends(sender, receipts).publish(messages);
+        } finally {
+            // On this thread, because a callback that sends would block the connection's.
+            List.copyOf(returns).forEach(this::report);
         }
     }
 
-    /** Returns why the broker rejected the batch; empty if it committed. Throws if the broker is unreachable. */
-    private Optional<String> commit(List<Message> messages, Receipts receipts) throws IOException {
-        ConnectionFactory factory = template.getConnectionFactory();
-        ConnectionFactory publisher =
-                template.isUsePublisherConnection() ? factory.getPublisherConnectionFactory() : null;
-        try (Connection connection =
-                Objects.requireNonNullElse(publisher, factory).createConnection()) {
-            com.rabbitmq.client.Channel channel =
-                    Objects.requireNonNull(connection.getDelegate()).createChannel();
-            if (channel == null) {
-                throw new IOException("the connection has no free channel");
-            }
-            try {
-                commit(channel, messages, receipts);
-                return Optional.empty();
-            } catch (IOException | RuntimeException e) {
-                if (!connection.isOpen()) {
-                    throw e;
-                }
-                return Optional.of(Receipts.describe(e));
-            } finally {
-                channel.abort();
-            }
-        }
-    }
-
-    private static void commit(com.rabbitmq.client.Channel channel, List<Message> messages, Receipts receipts)
-            throws IOException {
-        // The broker returns an unroutable mandatory message before it confirms the commit.
-        Map<String, String> returned = new ConcurrentHashMap<>();
-        channel.addReturnListener(back -> returned.put(
-                String.valueOf(back.getProperties().getHeaders().get(OutboxHeaders.MESSAGE_ID)),
-                "RabbitMQ returned it: " + back.getReplyText()));
-        channel.txSelect();
-        for (Message message : messages) {
-            RabbitEnvelope envelope = RabbitEnvelope.of(message);
-            channel.basicPublish(
-                    envelope.exchange(),
-                    envelope.routingKey(),
-                    envelope.mandatory(),
-                    envelope.properties(),
-                    message.payload());
-        }
-        channel.txCommit();
-        for (Message message : messages) {
-            String reason = returned.get(message.id());
-            if (reason == null) {
-                receipts.acknowledged(message);
-            } else {
-                receipts.failed(message, reason);
-            }
+    /** A return is final. Some exchanges return a message and still deliver it, so a retry could repeat it for ever. */
+    private void report(Return returned) {
+        Map<String, Object> headers = returned.getProperties().getHeaders();
+        Object id = headers.get(OutboxHeaders.MESSAGE_ID);
+        LOG.warn(
+                "RabbitMQ returned a message as unroutable, and it is not retried, channel={}, id={}, exchange={}, routingKey={}, reason={}",
+                name,
+                id,
+                returned.getExchange(),
+                returned.getRoutingKey(),
+                returned.getReplyText());
+        String listener = String.valueOf(headers.get(PublisherCallbackChannel.RETURN_LISTENER_CORRELATION_KEY));
+        try {
+            List.copyOf(senders).stream()
+                    .filter(sender -> sender.getUUID().equals(listener))
+                    .findFirst()
+                    .orElse(template)
+                    .handleReturn(returned);
+        } catch (RuntimeException e) {
+            LOG.warn("The ReturnsCallback failed, channel={}, id={}", name, id, e);
         }
     }
 

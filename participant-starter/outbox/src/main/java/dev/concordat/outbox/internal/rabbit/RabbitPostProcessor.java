@@ -1,10 +1,13 @@
 package dev.concordat.outbox.internal.rabbit;
 
 import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.Fields;
 import dev.concordat.outbox.internal.capture.Outbox;
 import dev.concordat.outbox.internal.capture.TemplatePostProcessor;
-import org.aopalliance.intercept.MethodInterceptor;
+import org.springframework.amqp.rabbit.AsyncRabbitTemplate;
+import org.springframework.amqp.rabbit.connection.AbstractConnectionFactory;
 import org.springframework.amqp.rabbit.core.RabbitTemplate;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.ListableBeanFactory;
 
 /** Adds the outbox to every {@code RabbitTemplate} bean. */
@@ -19,9 +22,34 @@ public final class RabbitPostProcessor extends TemplatePostProcessor<RabbitTempl
     }
 
     @Override
-    protected MethodInterceptor capture(RabbitTemplate template, String name) {
-        RabbitChannel channel = new RabbitChannel("rabbit:" + name, template);
-        beans.getBean(Channels.class).add(channel);
-        return new RabbitCapture(template, channel.name(), beans.getBean(Outbox.class));
+    protected RabbitTemplate capture(RabbitTemplate template, String name) {
+        String channel = "rabbit:" + name;
+        RabbitTemplate capturing = RabbitCapture.proxy(template, channel, beans.getBean(Outbox.class));
+        beans.getBean(Channels.class).add(new RabbitChannel(channel, capturing));
+        return capturing;
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        if (bean instanceof AbstractConnectionFactory factory) {
+            DirectPublishListener.install(factory, name);
+        }
+        return bean instanceof AsyncRabbitTemplate async
+                ? rejectRequests(async)
+                : super.postProcessAfterInitialization(bean, name);
+    }
+
+    /** Rejects a request with direct reply-to before it has reserved a consumer, which a failed send would leak. */
+    private static AsyncRabbitTemplate rejectRequests(AsyncRabbitTemplate async) {
+        if (Fields.read(async, "directReplyToContainer") == null || !AopUtils.isAopProxy(async.getRabbitTemplate())) {
+            return async;
+        }
+        return proxy(async, call -> {
+            String method = call.getMethod().getName();
+            if (method.contains("AndReceive") && Outbox.applies()) {
+                throw Outbox.unsupported("AsyncRabbitTemplate." + method);
+            }
+            return call.proceed();
+        });
     }
 }

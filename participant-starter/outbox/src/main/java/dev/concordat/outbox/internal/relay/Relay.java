@@ -1,40 +1,35 @@
 package dev.concordat.outbox.internal.relay;
 
 import dev.concordat.outbox.internal.Channel;
-import dev.concordat.outbox.internal.Message;
-import dev.concordat.outbox.internal.Receipts;
 import dev.concordat.outbox.internal.store.OutboxStore;
 import dev.concordat.outbox.internal.store.RelayQueue;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
-/** Publishes the messages of one channel from one database, on its own thread. Thread-safe. */
+/** Publishes the messages of one channel from one database. Its thread holds the lock and runs all SQL. Thread-safe. */
 final class Relay {
-
-    private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
 
     /** The instance that holds the lock may have read its last batch before the commit that woke this one. */
     private static final Duration BUSY_PAUSE = Duration.ofMillis(20);
 
     private static final long LONGEST_IDLE_PAUSE_MILLIS = 25;
-    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    /** While this relay holds the lock, it also publishes for other instances, whose commits do not wake it. */
+    private static final long LOCKED_POLL_MILLIS = 100;
 
     private final OutboxStore store;
     private final Channel channel;
     private final RelaySettings settings;
-    private final LongAdder published;
+    private final RelayEvents events;
+    private final List<Dispatcher> dispatchers;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
     private volatile boolean stopping;
-    private long warnedAt = System.nanoTime() - WARNING_INTERVAL.toNanos();
 
     private enum Round {
         PROGRESS,
@@ -47,7 +42,10 @@ final class Relay {
         this.store = store;
         this.channel = channel;
         this.settings = settings;
-        this.published = published;
+        events = new RelayEvents(published);
+        dispatchers = Stream.of(Dispatcher.Kind.values())
+                .map(kind -> new Dispatcher(kind, channel, settings, wakeUps::release))
+                .toList();
         // The thread outlives the transaction that may start it, so it inherits no thread locals.
         thread = new Thread(null, this::run, "concordat-outbox-" + channel.name(), 0, false);
         thread.setDaemon(true);
@@ -93,6 +91,8 @@ final class Relay {
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
+        } finally {
+            dispatchers.forEach(Dispatcher::stop);
         }
     }
 
@@ -109,62 +109,40 @@ final class Relay {
 
     private Round round() {
         try {
-            return store.exclusively(channel.name(), this::publishBatch).orElse(Round.BUSY);
+            return store.exclusively(channel.name(), this::publish).orElse(Round.BUSY);
         } catch (SQLException | RuntimeException | LinkageError e) {
-            if (mayWarn()) {
-                LOG.warn(
-                        "Could not read or update the outbox, retrying, channel={}, problem={}",
-                        channel.name(),
-                        e.toString());
+            if (!stopping) {
+                events.databaseFailed(channel.name(), e);
             }
             return Round.FAILED;
         }
     }
 
-    private Round publishBatch(RelayQueue queue) {
-        List<Message> messages = queue.next(settings.batchSize());
-        if (messages.isEmpty()) {
-            return Round.EMPTY;
-        }
-        Receipts receipts = new Receipts();
-        Round round = publish(messages, receipts);
-        queue.settle(receipts);
-        published.add(receipts.published().size());
-        receipts.failures().stream()
-                .findFirst()
-                .filter(failure -> mayWarn())
-                .ifPresent(failure -> LOG.warn(
-                        "Could not publish a message, retrying. Later messages with its key wait, channel={}, id={}, destination={}, problem={}",
-                        channel.name(),
-                        failure.message().id(),
-                        failure.message().destination(),
-                        failure.error()));
-        return round;
-    }
-
-    private Round publish(List<Message> messages, Receipts receipts) {
+    /** Keeps the lock until no batch is in flight, because another instance would repeat their messages. */
+    private Round publish(RelayQueue queue) {
         try {
-            settings.hook().publish(channel, messages, receipts);
+            do {
+                dispatchers.forEach(dispatcher -> dispatcher.dispatch(queue));
+                if (isIdle()) {
+                    return Round.EMPTY;
+                }
+                var unused = wakeUps.tryAcquire(LOCKED_POLL_MILLIS, TimeUnit.MILLISECONDS);
+                wakeUps.drainPermits();
+                dispatchers.forEach(dispatcher -> dispatcher.settle(queue, events));
+            } while (!isIdle());
             return Round.PROGRESS;
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return Round.FAILED;
-        } catch (Exception e) {
-            // One message shows the operator why the broker is unreachable.
-            Set<String> done = receipts.published().stream().map(Message::id).collect(Collectors.toSet());
-            messages.stream()
-                    .filter(message -> !done.contains(message.id()))
-                    .findFirst()
-                    .ifPresent(message -> receipts.failed(message, Receipts.describe(e)));
+            dispatchers.forEach(Dispatcher::stop);
+            try {
+                dispatchers.forEach(dispatcher -> dispatcher.storeResults(queue, events));
+            } finally {
+                Thread.currentThread().interrupt();
+            }
             return Round.FAILED;
         }
     }
 
-    private boolean mayWarn() {
-        if (stopping || System.nanoTime() - warnedAt < WARNING_INTERVAL.toNanos()) {
-            return false;
-        }
-        warnedAt = System.nanoTime();
-        return true;
+    private boolean isIdle() {
+        return dispatchers.stream().allMatch(Dispatcher::isIdle);
     }
 }

@@ -16,6 +16,14 @@ public interface RelayHook {
         return participant;
     }
 
+    /** Whether {@link #publish} contacts no broker. It then receives the messages of all destinations in sequence. */
+    default boolean replacesBrokers() {
+        return false;
+    }
+
+    /** Receives messages in their stored order, before their destinations are published concurrently. */
+    default void beforePublish(List<Message> messages) {}
+
     /** Publishes a batch as {@link Channel#publish} does. */
     default void publish(Channel channel, List<Message> messages, Receipts receipts) throws Exception {
         channel.publish(messages, receipts);

@@ -1,23 +1,31 @@
 package dev.concordat.outbox.internal.store;
 
 import dev.concordat.outbox.internal.Message;
-import dev.concordat.outbox.internal.Receipts;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.DataAccessResourceFailureException;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.core.ArgumentPreparedStatementSetter;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.StatementCallback;
+import org.springframework.jdbc.core.RowMapperResultSetExtractor;
 
 /**
  * The messages of one channel, for the relay that holds its lock. It keeps no cursor, because a row with a lower id can
- * commit later. Not thread-safe.
+ * commit later. The first message of a lane that has failed has a {@code retry_at}, which blocks the lane until that
+ * message is gone. Not thread-safe.
  */
 public final class RelayQueue {
 
@@ -28,11 +36,31 @@ public final class RelayQueue {
     private static final long FIRST_BACK_OFF_MILLIS = 250;
     private static final long LONGEST_BACK_OFF_MILLIS = 15_000;
 
+    /**
+     * Applies to the following query only. PostgreSQL would otherwise keep a full scan that it planned while the table was
+     * empty, and stop hashing the blocked lanes when there are very many.
+     */
+    private static final String PLANNER_SETTINGS = "select set_config('plan_cache_mode', 'force_custom_plan', true),"
+            + " set_config('work_mem', '256MB', true), set_config('jit', 'off', true); ";
+
+    /** Without statistics, PostgreSQL expects "is not null" to match every row, and ignores the index. */
+    private static final String FAILED = "retry_at between '2000-01-01' and '9999-01-01'";
+
     private final OutboxTable table;
     private final String channel;
     private final Connection connection;
     private final JdbcTemplate jdbc;
-    private final IdentityHashMap<Message, Row> rows = new IdentityHashMap<>();
+
+    /** A message with the id of its row and the number of its failed attempts. */
+    public record Entry(long id, int attempts, Message message) {}
+
+    /** The result of one read, in the order of the ids. If it is truncated, more messages may be waiting. */
+    public record Page(List<Entry> entries, boolean truncated) {}
+
+    /** The destinations and lanes that a read skips. */
+    public record Exclusions(Set<String> destinations, Set<Long> lanes) {}
+
+    private record Retry(String error, long backOffMillis) {}
 
     private record Row(
             long id, int attempts, int size, @Nullable Message message) {}
@@ -44,11 +72,45 @@ public final class RelayQueue {
         this.jdbc = OutboxTable.jdbc(connection);
     }
 
-    /** Returns the oldest messages, except for the lanes that wait for a retry. */
-    public List<Message> next(int limit) {
-        List<Message> messages = new ArrayList<>();
+    /** Returns the oldest messages of the lanes that have not failed. */
+    public Page next(int limit, Exclusions exclusions) {
+        return page(select(FAILED, "order by id limit " + limit, exclusions), limit);
+    }
+
+    /** Like {@link #next}, but only for the lanes of the newest messages. */
+    public Page nextOfNewestLanes(int limit, Exclusions exclusions) {
+        List<String> lanes = jdbc.query(
+                "select lane from " + table.name()
+                        + " where participant = ? and channel = ? and held_by is null and attempts = 0 order by id desc limit "
+                        + (limit / 2 + 1),
+                (result, number) -> result.getString(1),
+                table.owner(),
+                channel);
+        return page(
+                lanes.isEmpty()
+                        ? List.of()
+                        : select(
+                                FAILED,
+                                "and lane in (" + String.join(", ", lanes) + ") order by id limit " + limit,
+                                exclusions),
+                limit);
+    }
+
+    /** Returns the failed messages whose retries have been due the longest. */
+    public Page retries(int limit, Exclusions exclusions) {
+        String now = table.dialect().now;
+        return page(
+                select(
+                        "retry_at > " + now,
+                        "and retry_at <= " + now + " order by retry_at, id limit " + limit,
+                        exclusions),
+                limit);
+    }
+
+    private Page page(List<Row> rows, int limit) {
+        List<Entry> entries = new ArrayList<>();
         long largeBytes = 0;
-        for (Row row : oldest(limit)) {
+        for (Row row : rows) {
             Message message = row.message();
             if (message == null) {
                 if (largeBytes > MAX_LARGE_BYTES) {
@@ -58,27 +120,48 @@ public final class RelayQueue {
                 message = large(row.id());
             }
             if (message != null) {
-                rows.put(message, row);
-                messages.add(message);
+                entries.add(new Entry(row.id(), row.attempts(), message));
             }
         }
-        return messages;
+        entries.sort(Comparator.comparingLong(Entry::id));
+        return new Page(entries, rows.size() == limit || largeBytes > MAX_LARGE_BYTES);
     }
 
-    /**
-     * The query has literals, because PostgreSQL would keep the plan of a prepared statement: a full scan, chosen while the
-     * table was empty. For the same reason the subquery is not correlated.
-     */
-    private List<Row> oldest(int limit) {
-        String own = jdbc.execute((StatementCallback<String>) statement -> "participant = "
-                + statement.enquoteLiteral(table.owner()) + " and channel = " + statement.enquoteLiteral(channel));
+    /** The subquery is not correlated, so that the database evaluates it once. */
+    private List<Row> select(String blocksLane, String suffix, Exclusions exclusions) {
+        boolean postgres = table.dialect() == OutboxDialect.POSTGRESQL;
+        String skipped = notIn(
+                        "destination",
+                        Collections.nCopies(exclusions.destinations().size(), "?"))
+                + notIn("lane", exclusions.lanes());
         String sql = String.format(Locale.ROOT, """
                 select message_id, destination, message_key, lane,
-                       case when size <= %3$d then metadata end, case when size <= %3$d then payload end, id, attempts, size
+                       case when size <= %2$d then metadata end, case when size <= %2$d then payload end, id, attempts, size
                 from %1$s
-                where %4$s and held_by is null and lane not in (select lane from %1$s where retry_at > %2$s and %4$s)
-                order by id limit %5$d""", table.name(), table.dialect().now, INLINE_BYTES, own, limit);
-        return jdbc.query(sql, (result, number) -> row(result));
+                where participant = ? and channel = ? and held_by is null
+                  and lane not in (select lane from %1$s where %3$s and participant = ? and channel = ?) %4$s
+                %5$s""", table.name(), INLINE_BYTES, blocksLane, skipped, suffix);
+        List<String> arguments = new ArrayList<>(List.of(table.owner(), channel, table.owner(), channel));
+        arguments.addAll(exclusions.destinations());
+        try (PreparedStatement query = connection.prepareStatement(postgres ? PLANNER_SETTINGS + sql : sql)) {
+            new ArgumentPreparedStatementSetter(arguments.toArray()).setValues(query);
+            query.execute();
+            if (postgres) {
+                query.getMoreResults();
+            }
+            return new RowMapperResultSetExtractor<Row>((result, number) -> row(result))
+                    .extractData(query.getResultSet());
+        } catch (SQLException e) {
+            throw new UncategorizedSQLException("Reading the outbox", null, e);
+        }
+    }
+
+    private static String notIn(String column, Collection<?> values) {
+        return values.isEmpty()
+                ? ""
+                : values.stream()
+                        .map(Object::toString)
+                        .collect(Collectors.joining(", ", " and " + column + " not in (", ")"));
     }
 
     private Row row(ResultSet result) throws SQLException {
@@ -107,19 +190,18 @@ public final class RelayQueue {
     }
 
     /** Deletes the published messages, and schedules a retry for the failed ones. */
-    public void settle(Receipts receipts) {
+    public void settle(List<Entry> published, Map<Entry, String> errors) {
+        if (published.isEmpty() && errors.isEmpty()) {
+            return;
+        }
         try {
             connection.setAutoCommit(false);
             try {
-                table.delete(
-                        jdbc,
-                        receipts.published().stream()
-                                .map(message -> rowOf(message).id())
-                                .toList());
-                jdbc.batchUpdate(
-                        "update " + table.name() + " set attempts = attempts + 1, last_error = ?, retry_at = "
-                                + table.dialect().nowPlusMillis + " where id = ?",
-                        receipts.failures().stream().map(this::retry).toList());
+                table.delete(jdbc, published.stream().map(Entry::id).toList());
+                errors.keySet().stream()
+                        .collect(Collectors.groupingBy(
+                                entry -> new Retry(Objects.requireNonNull(errors.get(entry)), backOffMillis(entry))))
+                        .forEach(this::schedule);
             } finally {
                 // Commits. Whatever part of the work has succeeded is correct by itself.
                 connection.setAutoCommit(true);
@@ -129,13 +211,25 @@ public final class RelayQueue {
         }
     }
 
-    private Object[] retry(Receipts.Failure failure) {
-        Row row = rowOf(failure.message());
-        long backOff = Math.min(LONGEST_BACK_OFF_MILLIS, FIRST_BACK_OFF_MILLIS << Math.min(row.attempts(), 10));
-        return new Object[] {OutboxTable.fit(failure.error(), 1_000), backOff, row.id()};
+    private static long backOffMillis(Entry entry) {
+        return Math.min(LONGEST_BACK_OFF_MILLIS, FIRST_BACK_OFF_MILLIS << Math.min(entry.attempts(), 10));
     }
 
-    private Row rowOf(Message message) {
-        return Objects.requireNonNull(rows.get(message));
+    /** The hint keeps InnoDB from scanning the table, which would wait for the rows of prepared branches. */
+    private void schedule(Retry retry, List<Entry> entries) {
+        jdbc.update(
+                "update " + table.name() + (table.dialect() == OutboxDialect.MYSQL ? " force index (primary)" : "")
+                        + " set attempts = attempts + 1, last_error = ?, retry_at = " + table.dialect().nowPlusMillis
+                        + " where id in "
+                        + entries.stream()
+                                .map(entry -> Long.toString(entry.id()))
+                                .collect(Collectors.joining(", ", "(", ")")),
+                OutboxTable.fit(retry.error(), 1_000),
+                retry.backOffMillis());
+    }
+
+    /** Shows operators a problem of a message that is still in flight. */
+    public void report(Entry entry, String problem) {
+        jdbc.update("update " + table.name() + " set last_error = ? where id = ?", problem, entry.id());
     }
 }

@@ -10,6 +10,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -22,6 +23,7 @@ class BacklogScanIT {
 
     private static final int BACKLOG = 10_000;
     private static final int BATCH = 100;
+    private static final RelayQueue.Exclusions NONE = new RelayQueue.Exclusions(Set.of(), Set.of());
 
     /** Enough for the driver to prepare the query, and for PostgreSQL to cache its plan. */
     private static final int IDLE_POLLS = 20;
@@ -49,7 +51,9 @@ class BacklogScanIT {
             JdbcTemplate jdbc = OutboxTable.jdbc(connection);
             jdbc.execute(analyze + table.name());
             for (int poll = 0; poll < IDLE_POLLS; poll++) {
-                assertThat(new RelayQueue(table, "kafka", connection).next(BATCH))
+                assertThat(new RelayQueue(table, "kafka", connection)
+                                .next(BATCH, NONE)
+                                .entries())
                         .isEmpty();
             }
             connection.setAutoCommit(false);
@@ -61,7 +65,10 @@ class BacklogScanIT {
 
             long before = rowsRead.applyAsLong(jdbc);
 
-            assertThat(new RelayQueue(table, "kafka", connection).next(BATCH)).hasSize(BATCH);
+            assertThat(new RelayQueue(table, "kafka", connection)
+                            .next(BATCH, NONE)
+                            .entries())
+                    .hasSize(BATCH);
 
             assertThat(rowsRead.applyAsLong(jdbc) - before).isBetween((long) BATCH, 5L * BATCH);
         }

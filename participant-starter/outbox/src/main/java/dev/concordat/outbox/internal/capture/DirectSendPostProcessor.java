@@ -1,0 +1,55 @@
+package dev.concordat.outbox.internal.capture;
+
+import java.lang.reflect.Modifier;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.springframework.beans.factory.config.BeanPostProcessor;
+import org.springframework.util.ClassUtils;
+
+/** Makes the beans through which messages can bypass the outbox log a warning inside a global transaction. */
+public final class DirectSendPostProcessor implements BeanPostProcessor {
+
+    /** The methods to watch, by the name of their type, because all these libraries are optional. */
+    private static final Map<String, Pattern> WATCHED = Map.of(
+            "jakarta.jms.ConnectionFactory", Pattern.compile("create\\w*(Connection|Context)"),
+            "org.apache.kafka.clients.producer.KafkaProducer", Pattern.compile("send"),
+            "org.springframework.rabbit.stream.producer.RabbitStreamTemplate", Pattern.compile("send|convertAndSend"));
+
+    private final Map<Class<?>, Pattern> present = new HashMap<>();
+
+    /** Creates a post-processor for the libraries on the class path. */
+    public DirectSendPostProcessor() {
+        WATCHED.forEach((type, methods) -> {
+            if (ClassUtils.isPresent(type, null)) {
+                present.put(ClassUtils.resolveClassName(type, null), methods);
+            }
+        });
+    }
+
+    @Override
+    public Object postProcessAfterInitialization(Object bean, String name) {
+        for (Map.Entry<Class<?>, Pattern> watched : present.entrySet()) {
+            if (watched.getKey().isInstance(bean) && isProxyable(bean.getClass())) {
+                DirectSends warnings = new DirectSends(name);
+                return TemplatePostProcessor.proxy(bean, call -> {
+                    if (watched.getValue().matcher(call.getMethod().getName()).matches()) {
+                        warnings.warnInTransaction();
+                    }
+                    return call.proceed();
+                });
+            }
+        }
+        return bean;
+    }
+
+    /** A final method would run on the proxy's empty fields. */
+    private static boolean isProxyable(Class<?> type) {
+        return !Modifier.isFinal(type.getModifiers())
+                && type.getSigners() == null
+                && Stream.of(type.getMethods())
+                        .noneMatch(method ->
+                                Modifier.isFinal(method.getModifiers()) && method.getDeclaringClass() != Object.class);
+    }
+}

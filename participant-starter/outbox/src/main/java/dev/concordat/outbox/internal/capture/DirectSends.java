@@ -1,0 +1,60 @@
+package dev.concordat.outbox.internal.capture;
+
+import dev.concordat.participant.internal.context.BranchScope;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.util.ClassUtils;
+
+/** Warns about sends that bypass the outbox inside a global transaction, once per call site. Thread-safe. */
+public final class DirectSends {
+
+    private static final Logger LOG = LoggerFactory.getLogger(DirectSends.class);
+    private static final Pattern LIBRARY = Pattern.compile(
+            "(java|jdk|com\\.sun|org\\.springframework|org\\.messaginghub|com\\.rabbitmq|io\\.micrometer"
+                    + "|dev\\.concordat\\.outbox)\\..*|.*\\$\\$SpringCGLIB.*");
+
+    private final String bean;
+    private final Set<String> callers = ConcurrentHashMap.newKeySet();
+
+    /** Creates the warnings for the bean that connects to the broker. */
+    public DirectSends(String bean) {
+        this.bean = bean;
+    }
+
+    /** Names the method that the application has called, if the thread is in a global transaction. */
+    public void warnInTransaction() {
+        if (BranchScope.current().isEmpty()) {
+            return;
+        }
+        String client = "";
+        for (StackTraceElement frame : Thread.currentThread().getStackTrace()) {
+            if (frame.getMethodName().startsWith("receive")
+                    || frame.getMethodName().startsWith("browse")) {
+                // A JMS connection is also opened for reading.
+                if (frame.getClassName().startsWith("org.springframework.jms.")) {
+                    return;
+                }
+            }
+            if (!LIBRARY.matcher(frame.getClassName()).matches()) {
+                warn(client, frame.toString());
+                return;
+            }
+            client = ClassUtils.getShortName(frame.getClassName()) + "." + frame.getMethodName();
+        }
+    }
+
+    private void warn(String client, String caller) {
+        if (callers.add(caller)) {
+            LOG.warn(
+                    "Messages that this call sends bypass the outbox, and are published even if the global transaction aborts."
+                            + " Send through a KafkaTemplate, RabbitTemplate or JmsTemplate bean, or opt out with"
+                            + " GlobalTransactionContext.outside(...), client={}, bean={}, caller={}",
+                    client,
+                    bean,
+                    caller);
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package dev.concordat.outbox.internal.rabbit;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Command;
+import com.rabbitmq.client.TrafficListener;
+import dev.concordat.outbox.internal.Fields;
+import dev.concordat.outbox.internal.capture.DirectSends;
+import java.util.Optional;
+import org.springframework.amqp.rabbit.connection.AbstractConnectionFactory;
+
+/** Detects messages that bypass the outbox. The client calls it on the publishing thread, for every command. */
+record DirectPublishListener(TrafficListener next, DirectSends warnings) implements TrafficListener {
+
+    static void install(AbstractConnectionFactory factory, String bean) {
+        // A mock has no client.
+        Optional.ofNullable(factory.getRabbitConnectionFactory())
+                .ifPresent(client -> client.setTrafficListener(new DirectPublishListener(
+                        Fields.read(client, "trafficListener") instanceof TrafficListener existing
+                                ? existing
+                                : TrafficListener.NO_OP,
+                        new DirectSends(bean))));
+    }
+
+    @Override
+    public void write(Command command) {
+        if (command.getMethod() instanceof AMQP.Basic.Publish) {
+            warnings.warnInTransaction();
+        }
+        next.write(command);
+    }
+
+    @Override
+    public void read(Command command) {
+        next.read(command);
+    }
+}

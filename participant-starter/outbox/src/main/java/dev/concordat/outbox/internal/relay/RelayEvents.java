@@ -1,0 +1,45 @@
+package dev.concordat.outbox.internal.relay;
+
+import dev.concordat.outbox.internal.Message;
+import java.time.Duration;
+import java.util.concurrent.atomic.LongAdder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Counts what one relay publishes, and logs its problems at most once a minute. Not thread-safe. */
+final class RelayEvents {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Relay.class);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+
+    private final LongAdder published;
+    private long warnedAt = System.nanoTime() - WARNING_INTERVAL.toNanos();
+
+    RelayEvents(LongAdder published) {
+        this.published = published;
+    }
+
+    void published(int messages) {
+        published.add(messages);
+    }
+
+    void failed(Message message, String error) {
+        warn(
+                "Could not publish a message, retrying. Later messages with its key wait, channel={}, id={}, destination={}, problem={}",
+                message.channel(),
+                message.id(),
+                message.destination(),
+                error);
+    }
+
+    void databaseFailed(String channel, Throwable failure) {
+        warn("Could not read or update the outbox, retrying, channel={}, problem={}", channel, failure.toString());
+    }
+
+    private void warn(String text, Object... values) {
+        if (System.nanoTime() - warnedAt >= WARNING_INTERVAL.toNanos()) {
+            warnedAt = System.nanoTime();
+            LOG.warn(text, values);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package dev.concordat.outbox.internal.stream;
+
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.stream.binder.ExtendedProducerProperties;
+import org.springframework.cloud.stream.binder.ExtendedPropertiesBinder;
+import org.springframework.cloud.stream.config.BindingProperties;
+import org.springframework.cloud.stream.config.BindingServiceProperties;
+import org.springframework.util.ReflectionUtils;
+
+/** A binder with the configuration of its bindings. Its class is used by reflection, because every binder is optional. */
+record StreamBinder(Object binder, BindingServiceProperties properties) {
+
+    /** Returns the names of the bindings that may send to a destination, the last of which is the dynamic binding. */
+    List<String> bindings(String destination) {
+        return Stream.concat(
+                        List.copyOf(properties.getBindings().keySet()).stream()
+                                .filter(binding -> destination(binding).equals(destination)),
+                        Stream.of(destination))
+                .distinct()
+                .toList();
+    }
+
+    String destination(String binding) {
+        BindingProperties configured = properties.getBindings().get(binding);
+        return configured == null ? binding : Objects.requireNonNullElse(configured.getDestination(), binding);
+    }
+
+    /** Returns the properties with which the binder creates the binding's producer. */
+    Object producerProperties(String binding) {
+        ExtendedProducerProperties<Object> extended = new ExtendedProducerProperties<>(
+                ((ExtendedPropertiesBinder<?, ?, ?>) binder).getExtendedProducerProperties(binding));
+        extended.populateBindingName(binding);
+        return extended;
+    }
+
+    @Nullable
+    Object invoke(String name, @Nullable Object... arguments) {
+        Method method = Stream.of(ReflectionUtils.getAllDeclaredMethods(binder.getClass()))
+                .filter(candidate ->
+                        candidate.getName().equals(name) && candidate.getParameterCount() == arguments.length)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("The outbox does not support this version of "
+                        + binder.getClass().getName() + ", which has no method '" + name + "'"));
+        ReflectionUtils.makeAccessible(method);
+        return ReflectionUtils.invokeMethod(method, binder, arguments);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.concordat.outbox.internal.stream;
+
+import dev.concordat.outbox.internal.Channel;
+import dev.concordat.outbox.internal.Channels;
+import dev.concordat.outbox.internal.Fields;
+import dev.concordat.outbox.internal.capture.Outbox;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ListableBeanFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.cloud.stream.binder.Binder;
+import org.springframework.cloud.stream.binder.BinderFactory;
+import org.springframework.cloud.stream.binder.BinderTypeRegistry;
+import org.springframework.cloud.stream.binder.DefaultBinderFactory;
+import org.springframework.cloud.stream.config.BindingServiceProperties;
+import org.springframework.cloud.stream.config.ProducerMessageHandlerCustomizer;
+import org.springframework.cloud.stream.function.StreamBridge;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.messaging.MessageChannel;
+import org.springframework.messaging.MessageHandler;
+
+/** Adds the outbox to the output bindings of Spring Cloud Stream, whose templates are not beans. Thread-safe. */
+public final class StreamCapture implements DefaultBinderFactory.Listener, SmartInitializingSingleton {
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamCapture.class);
+    private static final String PREFIX = "stream:";
+    private static final String CUSTOMIZER = "handlerCustomizer";
+
+    private final ListableBeanFactory beans;
+    private final Map<String, BinderChannel> channels = new ConcurrentHashMap<>();
+
+    /** Creates the listener. */
+    public StreamCapture(ListableBeanFactory beans) {
+        this.beans = beans;
+    }
+
+    /** Registers a channel for every binder, used or not, because stored messages may be waiting for it. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        Set<String> binders = new HashSet<>();
+        beans.getBeanProvider(BindingServiceProperties.class).ifAvailable(properties -> {
+            binders.addAll(properties.getBinders().keySet());
+            beans.getBeanProvider(BinderTypeRegistry.class)
+                    .ifAvailable(types -> binders.addAll(types.getAll().keySet()));
+        });
+        for (String binder : binders) {
+            beans.getBean(Channels.class)
+                    .add(new LazyChannel(
+                            PREFIX + binder, () -> channel(binder), () -> Optional.ofNullable(channels.get(binder))
+                                    .ifPresent(Channel::close)));
+        }
+    }
+
+    private Channel channel(String binder) {
+        if (!channels.containsKey(binder)) {
+            beans.getBean(BinderFactory.class).getBinder(binder, MessageChannel.class);
+        }
+        return Objects.requireNonNull(
+                channels.get(binder), () -> "The binder '" + binder + "' is neither Kafka's nor RabbitMQ's");
+    }
+
+    /** Chains to the application's customizer, because a binder takes only one. */
+    @Override
+    @SuppressWarnings("unchecked")
+    public void afterBinderContextInitialized(String name, ConfigurableApplicationContext context) {
+        Object binder = context.getBean(Binder.class);
+        var application = (ProducerMessageHandlerCustomizer<MessageHandler>) Fields.read(binder, CUSTOMIZER);
+        if (application == null) {
+            return;
+        }
+        BinderChannel channel = createChannel(PREFIX + name, binder);
+        if (channel != null) {
+            channels.put(name, channel);
+        }
+        ProducerMessageHandlerCustomizer<MessageHandler> capturing = (handler, destination) -> {
+            application.configure(handler, destination);
+            if (channel == null || isAsynchronous() || !channel.capture(handler, destination)) {
+                LOG.warn(
+                        "StreamBridge sends to this destination bypass the outbox, and are published even if a global transaction aborts."
+                                + " Use the Kafka or RabbitMQ (AMQP) binder without StreamBridge.setAsync, binder={}, destination={}",
+                        name,
+                        destination);
+            }
+        };
+        Fields.write(binder, CUSTOMIZER, capturing);
+    }
+
+    private @Nullable BinderChannel createChannel(String name, Object binder) {
+        Outbox outbox = beans.getBean(Outbox.class);
+        return switch (binder.getClass().getSimpleName()) {
+            case "KafkaMessageChannelBinder" ->
+                new KafkaBinderChannel(
+                        name, new StreamBinder(binder, beans.getBean(BindingServiceProperties.class)), outbox);
+            case "RabbitMessageChannelBinder" -> new RabbitBinderChannel(name, binder, outbox);
+            default -> null;
+        };
+    }
+
+    /** Whether a bridge is creating this binding, and will send to it on threads of its own. */
+    private boolean isAsynchronous() {
+        return StackWalker.getInstance()
+                        .walk(frames ->
+                                frames.anyMatch(frame -> frame.getClassName().equals(StreamBridge.class.getName())))
+                && beans.getBean(StreamBridge.class).isAsync();
+    }
+}
