@@ -151,7 +151,7 @@
   </build>
 
   <profiles>
-    <!-- Runs RabbitIT too, which needs the rabbitmq-server package. -->
+    <!-- Also runs the tests that need the rabbitmq-server package. -->
     <profile>
       <id>rabbitmq</id>
       <build>
