@@ -23,7 +23,13 @@ class LinkageTest {
     @Test
     void everyClassLinks() throws IOException {
         assertThat(SpringBootVersion.getVersion()).startsWith("3.5.");
-        assertThat(Linkage.problems("Jackson3Json", "HikariCredentials$Hikari7"))
+        // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
+        assertThat(Linkage.problems(
+                        "Jackson3Json",
+                        "HikariCredentials$Hikari7",
+                        "StreamCapture",
+                        "StreamBinder",
+                        "OutboxAutoConfiguration$StreamConfiguration"))
                 .isSubsetOf(GUARDED);
     }
 

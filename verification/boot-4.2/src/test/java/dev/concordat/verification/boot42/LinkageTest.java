@@ -14,7 +14,10 @@ class LinkageTest {
     @Test
     void everyClassLinks() throws IOException {
         assertThat(SpringBootVersion.getVersion()).startsWith("4.2.");
-        assertThat(Linkage.problems("Jackson2Json")).isEmpty();
+        // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
+        assertThat(Linkage.problems(
+                        "Jackson2Json", "StreamCapture", "StreamBinder", "OutboxAutoConfiguration$StreamConfiguration"))
+                .isEmpty();
     }
 
     @Test
