@@ -54,7 +54,7 @@ final class DeadlockDetector implements AppliedListener {
     private static final Duration VICTIM_RETENTION = Duration.ofSeconds(30);
 
     /** A search is followed by this many times its duration without one, however many reports arrive. */
-    private static final int PAUSE_FACTOR = 9;
+    private static final int PAUSE_FACTOR = 4;
 
     private final Supplier<CoordinatorState> state;
     private final Function<Command, Reply> log;
@@ -175,7 +175,7 @@ final class DeadlockDetector implements AppliedListener {
             if (start - nextSearch >= 0) {
                 chosen = locked(this::search);
                 long end = nanos.getAsLong();
-                nextSearch = end + Math.min(PAUSE_FACTOR * (end - start), WaitGraph.MAX_AGE.toNanos());
+                nextSearch = end + PAUSE_FACTOR * (end - start);
             }
             abortAll(chosen.stream().filter(learnsNow).toList());
         } finally {

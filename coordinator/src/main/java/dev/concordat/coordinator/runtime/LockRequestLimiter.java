@@ -3,13 +3,17 @@ package dev.concordat.coordinator.runtime;
 import dev.concordat.coordinator.transaction.LockOperation;
 import dev.concordat.coordinator.transaction.LockResult;
 import dev.concordat.coordinator.transaction.Reply;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
- * Limits the lock requests that are open at this node to what its heap can hold without running low, so that commits
- * continue. Thread-safe.
+ * Limits the lock requests that are open at this node to what its heap can hold without running low, and their share
+ * of the log's queue, so that commits continue. Thread-safe.
  */
 public final class LockRequestLimiter {
 
@@ -21,6 +25,14 @@ public final class LockRequestLimiter {
     /** Requests beyond the capacity that may still take a free lock, but may not wait. Also the smallest capacity. */
     private static final int RESERVE = 64;
 
+    /** How many requests may wait for the log at once. A commit waits behind no more than these. */
+    private static final int TURNS = 128;
+
+    private static final int NAMES_PER_TURN = 8;
+
+    private static final Duration SHORTEST_TIMEOUT = Duration.ofSeconds(4);
+
+    private final Semaphore turns = new Semaphore(TURNS, true);
     private final long capacity;
     private final IntSupplier polls;
     private final AtomicInteger open = new AtomicInteger();
@@ -59,6 +71,30 @@ public final class LockRequestLimiter {
                     limit + " requests for locks are open at this node, the most that its heap (-Xmx) allows");
         } finally {
             open.decrementAndGet();
+        }
+    }
+
+    /**
+     * Writes a command of the request once earlier ones have left room, in order of arrival.
+     *
+     * @throws OverloadedException if that takes too long
+     */
+    Reply inTurn(LockOperation.Acquire request, Supplier<Reply> write) {
+        int needed = Math.ceilDiv(request.names().size(), NAMES_PER_TURN);
+        Duration timeout = SHORTEST_TIMEOUT.plus(request.maxWait());
+        try {
+            if (!turns.tryAcquire(needed, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                throw new OverloadedException(
+                        "earlier requests for locks have filled the log's queue for " + timeout.toSeconds() + " s");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException("interrupted before the request for locks was written", e);
+        }
+        try {
+            return write.get();
+        } finally {
+            turns.release(needed);
         }
     }
 }

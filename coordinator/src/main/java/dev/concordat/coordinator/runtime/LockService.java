@@ -73,7 +73,7 @@ public final class LockService {
             admission.admit(holder.id(), log.applied());
         }
         long request = ThreadLocalRandom.current().nextLong();
-        Reply reply = apply(request, acquire);
+        Reply reply = limiter.inTurn(acquire, () -> apply(request, acquire));
         if (!(reply instanceof Reply.OfLocks result && result.result() instanceof LockResult.Queued)) {
             return reply;
         }
@@ -87,7 +87,12 @@ public final class LockService {
     private Reply afterWaiting(long request, LockOperation.Acquire acquire, long end, BooleanSupplier isAbandoned) {
         boolean stopped = !await(request, end, isAbandoned);
         if (stopped) {
-            log.apply(new Command.Locking(request, new LockOperation.StopWaiting()));
+            // Log time may end the wait before this turn comes.
+            limiter.inTurn(
+                    acquire,
+                    () -> log.applied().locks().isWaiting(request)
+                            ? log.apply(new Command.Locking(request, new LockOperation.StopWaiting()))
+                            : new Reply.Noted());
         }
         endOverdue(acquire);
         Reply reply = LockRules.standing(log.applied(), request, acquire);

@@ -99,7 +99,7 @@ public final class LockRules {
         LockQueue queue = state.locks().queue();
         LockWaiter waiter = new LockWaiter(
                 request, queue.nextArrival(), acquire.holder(), acquire.names(), ttl, state.now(), until);
-        CoordinatorState after = LockGrants.tryGrant(state, waiter);
+        CoordinatorState after = new GrantRound(state).tryGrant(waiter);
         if (after == null && state.now().isBefore(until)) {
             LockResult full = LockAdmission.refusalToQueue(queue, waiter);
             return full == null

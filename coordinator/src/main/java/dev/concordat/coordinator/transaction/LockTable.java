@@ -105,6 +105,11 @@ public record LockTable(
         return first != null && first.arrival() < request.arrival() ? first : null;
     }
 
+    /** Returns the holders that both wait and may be waited for. */
+    List<LockHolder> waitingBlockers() {
+        return waitingHolders.stream().filter(this::mayBlockWaiters).toList();
+    }
+
     /** Whether a request may be waiting for this holder. The locks of a timed holder can be too many to check. */
     boolean mayBlockWaiters(LockHolder holder) {
         Set<LockName> names = held.byHolder().get(holder);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class LockWaits {
 
     private final LockTable table;
-    private final LockBlockers blockers;
+    private final LockBlockers blockers = new LockBlockers();
     private final Set<TransactionId> inDatabaseWaits;
     private final List<LockWait> waits = new ArrayList<>();
 
@@ -25,7 +25,7 @@ public final class LockWaits {
 
     private LockWaits(LockTable table, Set<TransactionId> inDatabaseWaits) {
         this.table = table;
-        this.blockers = new LockBlockers(table);
+
         this.inDatabaseWaits = inDatabaseWaits;
     }
 
@@ -39,9 +39,7 @@ public final class LockWaits {
     }
 
     private List<LockWait> list() {
-        Stream.concat(
-                        table.waitingHolders().stream().filter(table::mayBlockWaiters),
-                        inDatabaseWaits.stream().map(LockHolder.Transaction::new))
+        Stream.concat(table.waitingBlockers().stream(), inDatabaseWaits.stream().map(LockHolder.Transaction::new))
                 .distinct()
                 .flatMap(holder -> table.queue().byHolder().get(holder).stream())
                 .forEach(waiter -> addEdges(waiter, null));

@@ -74,9 +74,9 @@ public enum LockMutant implements Core {
             }
             LockTable locks = step.state().locks();
             LockWaiter waiter = Objects.requireNonNull(locks.queue().byRequest().get(locking.request()));
-            CoordinatorState granted = LockGrants.tryGrant(
-                    step.state().withLocks(LockTable.of(locks.locks(), List.of(), locks.counters(), locks.recent())),
-                    waiter);
+            CoordinatorState granted = new GrantRound(step.state()
+                            .withLocks(LockTable.of(locks.locks(), List.of(), locks.counters(), locks.recent())))
+                    .tryGrant(waiter);
             return granted == null
                     ? step
                     : new Transition(

@@ -2,9 +2,11 @@ package dev.concordat.coordinator.web.overload;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.coyote.Request;
 import org.apache.tomcat.util.net.AbstractEndpoint;
+import org.apache.tomcat.util.net.ApplicationBufferHandler;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -25,6 +27,15 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
      * same connection.
      */
     private static final String STARTER = "concordat-starter";
+
+    /** A request holds about 128 KB while it is open; this leaves a quarter of the free heap for other uses. */
+    private static final long HEAP_PER_REQUEST = 170 * 1024;
+
+    private static final long HEAP_OF_IDLE_NODE = 64 * 1024 * 1024;
+
+    /** Keeps a burst on thousands of connections in the kernel, because its buffers would exhaust the heap. */
+    private final Semaphore openRequests = new Semaphore(
+            Math.clamp((Runtime.getRuntime().maxMemory() - HEAP_OF_IDLE_NODE) / HEAP_PER_REQUEST, 512, 65_536));
 
     private final AbstractEndpoint.Handler<NioChannel> handler;
     private final ThrottleSchedule turns = new ThrottleSchedule();
@@ -63,7 +74,17 @@ final class ThrottlingHandler implements AbstractEndpoint.Handler<NioChannel> {
             sleep(from == null ? turns.ofNewcomer(now) : from - now);
         }
         unheard.remove();
-        SocketState state = handler.process(connection, event);
+        SocketState state;
+        openRequests.acquireUninterruptibly();
+        try {
+            state = handler.process(connection, event);
+        } finally {
+            openRequests.release();
+        }
+        if (state == SocketState.OPEN || state == SocketState.CLOSED) {
+            // Otherwise each idle connection keeps the buffers of its last request reachable.
+            connection.setAppReadBufHandler(ApplicationBufferHandler.EMPTY);
+        }
         heardFrom.put(connection, System.nanoTime() + unheard.get());
         if (connection.isClosed() || state == SocketState.CLOSED) {
             heardFrom.remove(connection);
