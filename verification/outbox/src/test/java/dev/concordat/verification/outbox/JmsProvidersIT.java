@@ -25,8 +25,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.messaginghub.pooled.jms.JmsPoolConnectionFactory;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.jms.connection.CachingConnectionFactory;
+import org.springframework.jms.connection.JmsTransactionManager;
 import org.springframework.jms.core.JmsTemplate;
 import org.springframework.jms.support.QosSettings;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** Tests the outbox against Artemis and ActiveMQ Classic. */
 class JmsProvidersIT extends BrokerCases {
@@ -115,6 +117,26 @@ class JmsProvidersIT extends BrokerCases {
         assertThat(concordat.publishedMessages())
                 .extracting(PublishedMessage::text)
                 .containsExactly("committed");
+    }
+
+    @Test
+    void followsAJmsTransactionManagerWithoutAWarning(CapturedOutput output) {
+        JmsTemplate jms = template(JmsProvider.CLASSIC);
+        TransactionTemplate transaction = new TransactionTemplate(
+                bean(new JmsTransactionManager(Objects.requireNonNull(jms.getConnectionFactory()))));
+
+        work.global(() -> {
+            transaction.executeWithoutResult(status -> {
+                jms.convertAndSend(name, "rolled back");
+                status.setRollbackOnly();
+            });
+            transaction.executeWithoutResult(status -> jms.convertAndSend(name, "committed"));
+        });
+
+        assertThat(concordat.publishedMessages())
+                .extracting(PublishedMessage::text)
+                .containsExactly("committed");
+        assertThat(output).doesNotContain("bypass the outbox");
     }
 
     @Test

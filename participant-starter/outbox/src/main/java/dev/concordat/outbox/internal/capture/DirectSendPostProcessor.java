@@ -17,6 +17,9 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
             "org.apache.kafka.clients.producer.KafkaProducer", Pattern.compile("send"),
             "org.springframework.rabbit.stream.producer.RabbitStreamTemplate", Pattern.compile("send|convertAndSend"));
 
+    private static final Pattern LIBRARY =
+            Pattern.compile("(org\\.(springframework|apache|messaginghub)|com\\.rabbitmq)\\..*");
+
     private final Map<Class<?>, Pattern> present = new HashMap<>();
 
     /** Creates a post-processor for the libraries on the class path. */
@@ -44,9 +47,10 @@ public final class DirectSendPostProcessor implements BeanPostProcessor {
         return bean;
     }
 
-    /** A final method would run on the proxy's empty fields. */
+    /** A proxy has empty fields, which a final method would read, as may an application that wrote the class. */
     private static boolean isProxyable(Class<?> type) {
-        return !Modifier.isFinal(type.getModifiers())
+        return LIBRARY.matcher(type.getName()).matches()
+                && !Modifier.isFinal(type.getModifiers())
                 && type.getSigners() == null
                 && Stream.of(type.getMethods())
                         .noneMatch(method ->

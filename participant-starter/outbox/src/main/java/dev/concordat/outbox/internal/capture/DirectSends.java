@@ -32,8 +32,9 @@ public final class DirectSends {
         String client = "";
         for (StackTraceElement frame : Thread.currentThread().getStackTrace()) {
             if (frame.getMethodName().startsWith("receive")
-                    || frame.getMethodName().startsWith("browse")) {
-                // A JMS connection is also opened for reading.
+                    || frame.getMethodName().startsWith("browse")
+                    || frame.getMethodName().equals("doBegin")) {
+                // A JMS connection is also opened for reading, and by a transaction manager.
                 if (frame.getClassName().startsWith("org.springframework.jms.")) {
                     return;
                 }

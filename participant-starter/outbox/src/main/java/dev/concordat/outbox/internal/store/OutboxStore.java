@@ -1,5 +1,6 @@
 package dev.concordat.outbox.internal.store;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.FenceTable;
@@ -7,10 +8,12 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ public final class OutboxStore {
     private final String owner;
     private final boolean create;
     private final SingletonSupplier<FenceTable> fence = SingletonSupplier.of(this::locateFence);
+    private final Set<String> relayed = new HashSet<>();
     private volatile @Nullable OutboxTable table;
 
     /**
@@ -73,6 +77,7 @@ public final class OutboxStore {
 
     /** Runs the work and returns its result; empty if another instance is publishing this channel's messages. */
     public <T> Optional<T> exclusively(String channel, Function<RelayQueue, T> work) throws SQLException {
+        addConnectionFor(channel);
         OutboxTable found = table();
         long lock = Message.lane(found.name(), (owner + "/" + channel).getBytes(StandardCharsets.UTF_8));
         try (Connection connection = dataSource.getConnection()) {
@@ -86,6 +91,14 @@ public final class OutboxStore {
             } finally {
                 jdbc.queryForObject(found.dialect().unlock, Boolean.class, lock);
             }
+        }
+    }
+
+    /** A relay keeps its connection while a broker is slow, so it must not use up those that finish branches. */
+    private synchronized void addConnectionFor(String channel) throws SQLException {
+        if (relayed.add(channel) && dataSource.isWrapperFor(HikariDataSource.class)) {
+            HikariDataSource pool = dataSource.unwrap(HikariDataSource.class);
+            pool.setMaximumPoolSize(pool.getMaximumPoolSize() + 1);
         }
     }
 
