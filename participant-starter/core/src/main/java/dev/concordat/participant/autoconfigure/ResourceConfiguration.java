@@ -14,6 +14,7 @@ import dev.concordat.participant.internal.resource.DefaultResource;
 import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderHandlerResource;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceProperties;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
 import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.resource.ScopeEnlister;
@@ -26,6 +27,7 @@ import org.springframework.beans.factory.ListableBeanFactory;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
@@ -34,6 +36,7 @@ import org.springframework.util.function.SingletonSupplier;
 /** Configures what a participant needs whatever its resources are: enlistment, routing, phase two and delivery. */
 @Configuration(proxyBeanMethods = false)
 @Import(DeliveryConfiguration.class)
+@EnableConfigurationProperties(ResourceProperties.class)
 class ResourceConfiguration {
 
     /** An application's own {@code BranchResource} bean takes the place of the databases. */
@@ -43,7 +46,8 @@ class ResourceConfiguration {
             ListableBeanFactory beans,
             ObjectProvider<Databases> jdbc,
             ObjectProvider<BranchResource> own,
-            ObjectProvider<Clusters> clusters) {
+            ObjectProvider<Clusters> clusters,
+            ResourceProperties properties) {
         DefaultResource databases = Optional.<OrderHandler>ofNullable(jdbc.getIfAvailable())
                 .or(() -> own.stream()
                         .filter(bean -> !(bean instanceof BranchResourceView))
@@ -54,7 +58,7 @@ class ResourceConfiguration {
         return new ResourceRegistry(
                 databases,
                 () -> beans.getBeansOfType(ParticipantResource.class).values(),
-                new StoredKeys(SingletonSupplier.of(clusters::getObject)::obtain));
+                new StoredKeys(SingletonSupplier.of(clusters::getObject)::obtain, properties.omitDefaultCluster()));
     }
 
     /** Creates lazy resource beans too, because their prepared branches must be finished even if they are never used. */
@@ -80,12 +84,16 @@ class ResourceConfiguration {
 
     @Bean
     @ConditionalOnMissingBean
-    Enlister concordatEnlister(ObjectProvider<ResourceRegistry> resources, ObjectProvider<CoordinatorContact> contact) {
+    Enlister concordatEnlister(
+            ObjectProvider<ResourceRegistry> resources,
+            ObjectProvider<CoordinatorContact> contact,
+            ResourceProperties properties) {
         SingletonSupplier<ResourceRegistry> registry = SingletonSupplier.of(resources::getObject);
         SingletonSupplier<CoordinatorContact> coordinators = SingletonSupplier.of(contact::getObject);
         return new ScopeEnlister(
                 name -> registry.obtain().contains(name),
-                scope -> coordinators.obtain().refusal(scope));
+                scope -> coordinators.obtain().refusal(scope),
+                properties.omitDefaultCluster());
     }
 
     @Bean

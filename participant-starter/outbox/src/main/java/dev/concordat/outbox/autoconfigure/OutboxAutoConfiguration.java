@@ -16,6 +16,7 @@ import dev.concordat.outbox.internal.store.LegacyHeldRows;
 import dev.concordat.outbox.internal.store.OutboxStores;
 import dev.concordat.outbox.internal.stream.StreamCapture;
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
+import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.datasource.DataSourceRegistry;
 import dev.concordat.participant.internal.lifecycle.Identity;
 import dev.concordat.participant.spi.Enlister;
@@ -84,8 +85,8 @@ class OutboxAutoConfiguration {
 
     @Bean
     @ConditionalOnBean(DataSourceRegistry.class)
-    HeldRows concordatOutboxHeldRows(OutboxStores stores, Identity identity) {
-        return new HeldRows(stores, identity.owner());
+    HeldRows concordatOutboxHeldRows(OutboxStores stores, Identity identity, Databases databases) {
+        return new HeldRows(stores, identity.owner(), databases::isIncomplete);
     }
 
     @Bean

@@ -45,7 +45,7 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final int RACERS = 4;
 
-    private final Enlister enlister = new ScopeEnlister(name -> true, transaction -> null);
+    private final Enlister enlister = new ScopeEnlister(name -> true, transaction -> null, false);
     private final TransactionId transaction = newTransaction();
     private final String item = UUID.randomUUID().toString();
 

@@ -48,7 +48,7 @@ class DefaultClusterChangeIT {
     private Path data;
 
     private final long begun = System.currentTimeMillis();
-    private final Database database = Site.shared().createDatabase("default_change");
+    private final Database database = Site.shared().createDatabase("default_change_" + begun);
 
     @Test
     void finishesHeldMessagesAndCustomResourcesWithNewAndOlderKeys() throws IOException {
@@ -81,6 +81,39 @@ class DefaultClusterChangeIT {
                 });
                 assertThat(Site.query(database, "select kind || ' ' || coordinator from concordat_fence"))
                         .containsExactly("work one", "work one");
+            }
+        }
+    }
+
+    @Test
+    @Tag("exhaustive")
+    void rollingUpgradeKeepsTheOlderKeysAndFinishesBothForms() throws IOException {
+        try (ProcessLeash leash = ProcessLeash.around(Files.createDirectory(data.resolve("leash")))) {
+            JavaProcess one = SingleNodeCluster.start("one", data, leash);
+            one.awaitReady();
+            Map<String, String> settings = settings("one", one);
+            settings.put("concordat.recovery.start-wait", "0s");
+            try (ConfigurableApplicationContext service = Applications.start(settings, ResourcesIT.Beans.class)) {
+                prepare(service, "named");
+            }
+            settings.put("concordat.resources.omit-default-cluster", "true");
+
+            try (ConfigurableApplicationContext service = Applications.start(settings, ResourcesIT.Beans.class)) {
+                FileResource files = service.getBean(FileResource.class);
+                prepare(service, "unnamed");
+                assertThat(files.inDoubt())
+                        .extracting(found -> found.branch().toString())
+                        .containsExactlyInAnyOrder(
+                                transaction("named") + "/1.0files@one", transaction("unnamed") + "/1.0files");
+
+                commit(one, "named");
+                commit(one, "unnamed");
+
+                await().atMost(LIMIT).untilAsserted(() -> {
+                    assertThat(files.texts()).containsExactlyInAnyOrder("named", "unnamed");
+                    assertThat(Site.query(database, "select destination from concordat_outbox where held_by is null"))
+                            .hasSize(2);
+                });
             }
         }
     }

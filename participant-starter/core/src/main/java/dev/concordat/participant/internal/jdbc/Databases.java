@@ -110,6 +110,11 @@ public final class Databases implements OrderHandler {
         return copies.isReplica(database);
     }
 
+    /** Whether a database cannot be searched yet: a standby without its primary, or one whose DataSource is not created. */
+    public boolean isIncomplete() {
+        return !unseen.isEmpty() || all.stream().anyMatch(database -> database.isStandby() && !isReplica(database));
+    }
+
     /** Whether another primary seems to be a clone of this one. It may also be the same server, known from before a restart. */
     public boolean hasClone(ParticipatingDatabase database) {
         return database.introduction()

@@ -55,10 +55,10 @@ final class KeyedResource implements ParticipantResource {
 
     private <T> T call(BranchKey branch, Function<BranchKey, T> operation, Predicate<T> mayBeUnknown) {
         BranchKey stored = stored(branch);
-        BranchKey unnamed = StoredKeys.in(null, branch);
+        BranchKey alternative = keys.alternative(branch);
         T outcome = operation.apply(stored);
-        return !stored.equals(unnamed) && (mayBeUnknown.test(outcome) || lastListed.contains(unnamed))
-                ? operation.apply(unnamed)
+        return !stored.equals(alternative) && (mayBeUnknown.test(outcome) || lastListed.contains(alternative))
+                ? operation.apply(alternative)
                 : outcome;
     }
 

@@ -18,16 +18,22 @@ public final class ScopeEnlister implements Enlister {
 
     private final Predicate<String> registered;
     private final Function<BranchScope, @Nullable String> admission;
+    private final boolean omitsDefaultCluster;
 
     /**
      * Creates an enlister.
      *
      * @param registered whether phase two has a resource of that name
      * @param admission returns why no branch of the transaction may begin now, or null if one may
+     * @param omitsDefaultCluster see {@link StoredKeys}
      */
-    public ScopeEnlister(Predicate<String> registered, Function<BranchScope, @Nullable String> admission) {
+    public ScopeEnlister(
+            Predicate<String> registered,
+            Function<BranchScope, @Nullable String> admission,
+            boolean omitsDefaultCluster) {
         this.registered = registered;
         this.admission = admission;
+        this.omitsDefaultCluster = omitsDefaultCluster;
     }
 
     @Override
@@ -48,8 +54,8 @@ public final class ScopeEnlister implements Enlister {
             throw refused;
         }
         BranchId branch = scope.branches().openLocalIn(ResourceTag.of(resource.name()));
-        return Optional.of(
-                new ScopeEnlistment(scope, branch, LocalWorks.of(operation), StoredKeys.appliesTo(resource)));
+        return Optional.of(new ScopeEnlistment(
+                scope, branch, LocalWorks.of(operation), !omitsDefaultCluster && StoredKeys.appliesTo(resource)));
     }
 
     private void admit(BranchScope scope, ParticipantResource resource) {

@@ -15,11 +15,11 @@ final class ScopeEnlistment implements Enlistment {
     private final BranchScope scope;
     private final BranchId branch;
     private final LocalWork work;
-    private final boolean storesKeys;
+    private final boolean namesCluster;
     private boolean ended;
 
-    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work, boolean storesKeys) {
-        this.storesKeys = storesKeys;
+    ScopeEnlistment(BranchScope scope, BranchId branch, LocalWork work, boolean namesCluster) {
+        this.namesCluster = namesCluster;
         this.scope = scope;
         this.branch = branch;
         this.work = work;
@@ -31,7 +31,7 @@ final class ScopeEnlistment implements Enlistment {
     }
 
     private BranchKey key(BranchId id) {
-        return storesKeys ? StoredKeys.stored(scope.key(id), scope.cluster().id()) : scope.key(id);
+        return namesCluster ? StoredKeys.stored(scope.key(id), scope.cluster().id()) : scope.key(id);
     }
 
     @Override

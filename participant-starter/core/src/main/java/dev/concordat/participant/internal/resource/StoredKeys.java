@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts between the keys inside the starter, which omit the default cluster, and those that resources store, which must survive
  * a change of the default. The standard cluster stays unnamed while it is the default, so that older starters find the same keys.
+ *
+ * @param omitsDefault whether any default cluster stays unnamed in new keys
  */
-public record StoredKeys(Supplier<Clusters> clusters) {
+public record StoredKeys(Supplier<Clusters> clusters, boolean omitsDefault) {
 
     private static final Duration BUDGET = Duration.ofSeconds(2);
 
@@ -34,10 +36,19 @@ public record StoredKeys(Supplier<Clusters> clusters) {
     }
 
     BranchKey stored(BranchKey key) {
+        return omitsDefault ? key : named(key);
+    }
+
+    /** Returns the form that an instance with another version or configuration may have stored. */
+    BranchKey alternative(BranchKey key) {
+        return stored(key).cluster() == null ? named(key) : in(null, key);
+    }
+
+    private BranchKey named(BranchKey key) {
         return stored(key, clusters.get().defaultCluster().id());
     }
 
-    static BranchKey in(@Nullable String cluster, BranchKey key) {
+    private static BranchKey in(@Nullable String cluster, BranchKey key) {
         return new BranchKey(key.transaction(), key.branch(), cluster);
     }
 

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,7 @@ public final class HeldRows implements ParticipantResource {
 
     private final OutboxStores stores;
     private final Gid.Owner owner;
+    private final BooleanSupplier incomplete;
 
     /** What a database has of a branch: messages that are still held, or else its outcome. */
     private record Trace(
@@ -41,10 +43,11 @@ public final class HeldRows implements ParticipantResource {
         }
     }
 
-    /** Creates the resource for all databases. */
-    public HeldRows(OutboxStores stores, Gid.Owner owner) {
+    /** Creates the resource for all databases; {@code incomplete} returns whether the stores currently lack one. */
+    public HeldRows(OutboxStores stores, Gid.Owner owner, BooleanSupplier incomplete) {
         this.stores = stores;
         this.owner = owner;
+        this.incomplete = incomplete;
     }
 
     /** Differs from that of {@link LegacyHeldRows}, so that an older instance leaves these branches to one that writes evidence. */
@@ -73,16 +76,23 @@ public final class HeldRows implements ParticipantResource {
 
     @Override
     public CommitOutcome commit(BranchKey branch) {
-        return commitIfKnown(branch)
-                .orElseGet(() -> CommitOutcome.hazard(
+        return commit(
+                branch,
+                CommitOutcome.hazard(
                         "the outbox has neither the messages of this branch nor its fence row, so they may be lost"));
     }
 
-    Optional<CommitOutcome> commitIfKnown(BranchKey branch) {
+    /** Returns {@code ifUnknown} only if all databases were searched. One can fail over or be promoted during the search. */
+    CommitOutcome commit(BranchKey branch, CommitOutcome ifUnknown) {
+        boolean wasIncomplete = incomplete.getAsBoolean();
         return find(branch)
                 .map(trace -> trace.finish(branch, FenceKind.WORK) == FenceKind.WORK
                         ? CommitOutcome.done()
-                        : CommitOutcome.hazard("the messages of this branch were deleted by a rollback"));
+                        : CommitOutcome.hazard("the messages of this branch were deleted by a rollback"))
+                .orElseGet(() -> wasIncomplete || incomplete.getAsBoolean()
+                        ? CommitOutcome.retry(
+                                "a database that may hold the messages is a standby, or its DataSource is not created yet")
+                        : ifUnknown);
     }
 
     @Override

@@ -23,7 +23,7 @@ public record LegacyHeldRows(HeldRows rows) implements ParticipantResource {
 
     @Override
     public CommitOutcome commit(BranchKey branch) {
-        return rows.commitIfKnown(branch).orElseGet(CommitOutcome::done);
+        return rows.commit(branch, CommitOutcome.done());
     }
 
     @Override

@@ -53,7 +53,7 @@ class HeldRowsIT {
         Cases(DataSource database) {
             jdbc = new JdbcTemplate(database);
             stores = new OutboxStores(() -> List.of(database), "shop", true);
-            rows = new HeldRows(stores, OWNER);
+            rows = new HeldRows(stores, OWNER, () -> false);
         }
 
         @Override
@@ -62,8 +62,8 @@ class HeldRowsIT {
             Clusters clusters = new Clusters("concordat", () -> {
                 throw new AssertionError("no inquiry is needed");
             });
-            ResourceRegistry registry = new ResourceRegistry(null, List::of, new StoredKeys(() -> clusters));
-            registry.add(new HeldRows(stores, OWNER));
+            ResourceRegistry registry = new ResourceRegistry(null, List::of, new StoredKeys(() -> clusters, false));
+            registry.add(new HeldRows(stores, OWNER, () -> false));
             return registry.of(key("1.0outbox2")).orElseThrow();
         }
 
