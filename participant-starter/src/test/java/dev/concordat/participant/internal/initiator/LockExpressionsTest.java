@@ -34,6 +34,9 @@ class LockExpressionsTest {
                 "'c:' + #p0.customer?.trim()",
                 "'c:' + {a: 1}['b']",
                 "#p0.items.!['c:' + #p0.customer]",
+                "'c:%s'.formatted(#p0.customer)",
+                "T(String).format('%s:%s', #p0.id, #p0.customer)",
+                "T(java.lang.String).join(':', 'c', #p0.customer)",
                 "#p0.owner",
                 "'c:' + #p0.owner",
                 "'c:' + #p0",
@@ -54,11 +57,16 @@ class LockExpressionsTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "'c:' + #p0.id | c:7", "'c:' + (#p0.customer ?: 'guest') | c:guest",
-                        "'c:' + #p0.orGuest(#p0.customer) | c:guest",
-                "(#p0.items.!['item:' + #this]) | item:1 item:2", "'c:' + 'null' | c:null",
-                        "'c:' + 'ann.Lee@cafe' | c:ann.Lee@cafe",
-                "'c:' + T(java.time.LocalDate).of(2020, 1, 2) | c:2020-01-02", "'c:' + new byte[] {1, 2} | c:1,2"
+                "'c:%03d'.formatted(#p0.id) | c:007",
+                "T(String).join(':', {'a', 'b'}) | a:b",
+                "'c:' + #p0.id | c:7",
+                "'c:' + (#p0.customer ?: 'guest') | c:guest",
+                "'c:' + #p0.orGuest(#p0.customer) | c:guest",
+                "(#p0.items.!['item:' + #this]) | item:1 item:2",
+                "'c:' + 'null' | c:null",
+                "'c:' + 'ann.Lee@cafe' | c:ann.Lee@cafe",
+                "'c:' + T(java.time.LocalDate).of(2020, 1, 2) | c:2020-01-02",
+                "'c:' + new byte[] {1, 2} | c:1,2"
             })
     void keepsTheNamesOfUsableExpressions(String expression, String expected) throws NoSuchMethodException {
         assertThat(String.join(" ", names(expression))).isEqualTo(expected);

@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -13,8 +14,11 @@ import org.springframework.expression.EvaluationException;
 import org.springframework.expression.TypedValue;
 import org.springframework.expression.spel.ExpressionState;
 import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.CompoundExpression;
+import org.springframework.expression.spel.ast.MethodReference;
 import org.springframework.expression.spel.ast.OpPlus;
 import org.springframework.expression.spel.ast.SpelNodeImpl;
+import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ObjectUtils;
 
@@ -25,32 +29,52 @@ final class LockNameParts {
     private static final Pattern DEFAULT_TEXT =
             Pattern.compile("(\\[[BCDFIJSZ]|(?<![\\w$.])[\\w$.]++;?)@[0-9a-f]{1,8}(?![\\w.])");
 
+    private static final Set<String> STRING_TYPES = Set.of("T(String)", "T(java.lang.String)");
+    private static final Set<String> TEXT_METHODS = Set.of("format", "formatted", "join", "valueOf");
+
     private LockNameParts() {}
 
-    /** Makes each {@code +} check its operands. SpEL appends null as text, without calling any hook of the evaluation context. */
+    /** Makes each {@code +} and each formatting method of {@code String} check its operands. SpEL appends null as text, without calling any hook of the evaluation context. */
     static void checkOperands(SpelNode node) {
         for (int child = 0; child < node.getChildCount(); child++) {
             checkOperands(node.getChild(child));
         }
         if (node instanceof OpPlus) {
-            SpelNodeImpl[] operands =
-                    (SpelNodeImpl[]) Objects.requireNonNull(new DirectFieldAccessor(node).getPropertyValue("children"));
-            Arrays.setAll(operands, index -> new CheckedOperand(operands[index]));
+            wrapOperands(node, true);
+        } else if (node instanceof CompoundExpression
+                && isString(node.getChild(0))
+                && node.getChild(1) instanceof MethodReference method
+                && TEXT_METHODS.contains(method.getName())) {
+            wrapOperands(method, false);
         }
+    }
+
+    private static boolean isString(SpelNode node) {
+        return node instanceof StringLiteral || STRING_TYPES.contains(node.toStringAST());
+    }
+
+    private static void wrapOperands(SpelNode node, boolean appended) {
+        SpelNodeImpl[] operands =
+                (SpelNodeImpl[]) Objects.requireNonNull(new DirectFieldAccessor(node).getPropertyValue("children"));
+        Arrays.setAll(operands, index -> new CheckedOperand(operands[index], appended));
     }
 
     private static final class CheckedOperand extends SpelNodeImpl {
 
-        CheckedOperand(SpelNodeImpl operand) {
+        private final boolean appended;
+
+        CheckedOperand(SpelNodeImpl operand, boolean appended) {
             super(operand.getStartPosition(), operand.getEndPosition(), operand);
+            this.appended = appended;
         }
 
         @Override
         public TypedValue getValueInternal(ExpressionState state) {
             TypedValue result = children[0].getValueInternal(state);
             Object value = requireIdentifying(result.getValue(), toStringAST());
-            if (value instanceof Collection
-                    || (ObjectUtils.isArray(value) && !(value instanceof byte[] || value instanceof char[]))) {
+            boolean several = value instanceof Collection
+                    || (ObjectUtils.isArray(value) && !(value instanceof byte[] || value instanceof char[]));
+            if (appended && several) {
                 throw new EvaluationException("appending the collection " + toStringAST()
                         + " would lock none of its elements. Write #ids.!['customer:' + #this]");
             }
