@@ -81,6 +81,16 @@ class DeferredReleaseIT {
     }
 
     @Test
+    void timeoutMayExceedTheLifetimeLimitOfTheCoordinators() {
+        ledgers.inTransaction(
+                GlobalTransactionOptions.DEFAULTS.withTimeout(Duration.ofHours(2)),
+                () -> ledgers.post(1, "/increment/DIRECT/" + account));
+
+        awaitFree();
+        assertThat(ledgers.balance(1, account)).isOne();
+    }
+
+    @Test
     void parallelTasksOfOneTransactionTakeTurns() {
         AtomicInteger holders = new AtomicInteger();
         inTransaction(() -> IntStream.range(0, 3)

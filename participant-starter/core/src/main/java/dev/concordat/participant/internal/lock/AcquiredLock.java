@@ -26,6 +26,7 @@ final class AcquiredLock implements TimedLock {
     private final Grant grant;
     private final Duration initialTtl;
     private final @Nullable Origin origin;
+    private final @Nullable LockName marker;
     private final Context context;
 
     /** Keeps a renewal from shortening the lock after its release was deferred. */
@@ -33,12 +34,19 @@ final class AcquiredLock implements TimedLock {
 
     private boolean released;
 
-    /** Creates a lock; {@code grant} is the origin's mutex if a deferred release already holds the name for that transaction. */
-    AcquiredLock(LockName name, Grant grant, Duration ttl, @Nullable Origin origin, Context context) {
+    /** Creates a lock. If a deferred release already holds the name, {@code grant} is its mutex and {@code marker} its marker. */
+    AcquiredLock(
+            LockName name,
+            Grant grant,
+            Duration ttl,
+            @Nullable Origin origin,
+            @Nullable LockName marker,
+            Context context) {
         this.name = name;
         this.grant = grant;
         this.initialTtl = ttl;
         this.origin = origin;
+        this.marker = marker;
         this.context = context;
     }
 
@@ -64,12 +72,11 @@ final class AcquiredLock implements TimedLock {
 
     private boolean renewGrants(Duration ttl) {
         boolean held = grant.renew(ttl);
+        if (held && marker != null) {
+            return context.grants().isHeld(marker);
+        }
         if (!held || origin == null) {
             return held;
-        }
-        if (isReacquired()) {
-            return context.grants()
-                    .isHeld(AuxiliaryLocks.marker(origin.transaction().scope().transaction(), name));
         }
         // The grant excludes all others even if the mutex has ended.
         origin.mutex().renew(ttl);
@@ -77,7 +84,7 @@ final class AcquiredLock implements TimedLock {
     }
 
     private boolean isReacquired() {
-        return origin != null && origin.mutex().equals(grant);
+        return marker != null;
     }
 
     @Override

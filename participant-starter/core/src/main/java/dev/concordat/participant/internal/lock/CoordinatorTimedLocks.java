@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.lock;
 
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.context.CompletingTransaction;
 import dev.concordat.participant.lock.DistributedLocks;
 import dev.concordat.participant.lock.TimedLock;
 import dev.concordat.protocol.LockName;
@@ -14,11 +15,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.springframework.dao.CannotAcquireLockException;
 
 /** Acquires timed locks at the default cluster. Thread-safe. */
 public final class CoordinatorTimedLocks implements DistributedLocks, AutoCloseable {
 
+    private final AbandonedRequests abandoned = new AbandonedRequests();
     private final Grants grants;
     private final AcquiredLock.Context context;
     private final Map<Acquirer, TimedLock> bound = new ConcurrentHashMap<>();
@@ -27,7 +30,8 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
 
     /** Creates the locks of a service; {@code participant} begins the holder names that operators see. */
     public CoordinatorTimedLocks(Supplier<Clusters> clusters, ParticipantName participant) {
-        this.grants = new Grants(() -> clusters.get().defaultCluster().client().locks(), participant.value());
+        this.grants =
+                new Grants(() -> clusters.get().defaultCluster().client().locks(), participant.value(), abandoned::add);
         this.context = new AcquiredLock.Context(grants, new DeferredReleases(), () -> BranchScope.current()
                 .filter(scope -> !scope.isReadOnly())
                 .map(scope -> new TransactionWatch(
@@ -55,9 +59,13 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
 
     private Optional<AcquiredLock> acquire(LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
         TransactionWatch transaction = context.current().get().orElse(null);
-        return transaction == null
-                ? request(name, ttl, maxWait).map(grant -> new AcquiredLock(name, grant, ttl, null, context))
-                : acquireIn(transaction, name, ttl, maxWait);
+        if (transaction != null) {
+            return acquireIn(transaction.scope().transaction(), transaction, name, ttl, maxWait);
+        }
+        TransactionId completing = CompletingTransaction.current().orElse(null);
+        return completing == null
+                ? request(name, ttl, maxWait).map(grant -> new AcquiredLock(name, grant, ttl, null, null, context))
+                : acquireIn(completing, null, name, ttl, maxWait);
     }
 
     private Optional<Grant> request(LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
@@ -65,11 +73,15 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
                 name, ttl, maxWait.toMillis() > 0 ? maxWait : context.releases().expectedWait(name));
     }
 
-    /** The mutex comes first, so that a request never queues for a lock that its own transaction is going to keep. */
+    /**
+     * Acquires the mutex first, so that a request never queues for a lock that its own transaction is going to keep.
+     *
+     * @param transaction null in phase two, where a release is not deferred
+     */
     private Optional<AcquiredLock> acquireIn(
-            TransactionWatch transaction, LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
+            TransactionId id, @Nullable TransactionWatch transaction, LockName name, Duration ttl, Duration maxWait)
+            throws InterruptedException {
         long begin = System.nanoTime();
-        TransactionId id = transaction.scope().transaction();
         Grant mutex = grants.acquire(AuxiliaryLocks.mutex(id, name), Collections.max(List.of(ttl, maxWait)), maxWait)
                 .orElse(null);
         if (mutex == null) {
@@ -78,16 +90,24 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
         Optional<Grant> grant = Optional.empty();
         Optional<AcquiredLock> lock = Optional.empty();
         try {
-            grant = grants.isHeld(AuxiliaryLocks.marker(id, name))
+            LockName marker = Optional.of(AuxiliaryLocks.marker(id, name))
+                    .filter(grants::isHeld)
+                    .orElse(null);
+            grant = marker != null
                     ? Optional.of(mutex)
                     : request(name, ttl, maxWait.minusNanos(System.nanoTime() - begin));
             if (grant.isPresent()) {
-                transaction.register();
-                if (!maxWait.isZero()) {
+                AcquiredLock.Origin origin = null;
+                if (transaction != null) {
+                    transaction.register();
+                    origin = new AcquiredLock.Origin(transaction, mutex);
+                }
+                if (origin == null && marker == null) {
+                    mutex.release();
+                } else if (!maxWait.isZero()) {
                     mutex.renew(ttl);
                 }
-                lock = Optional.of(
-                        new AcquiredLock(name, grant.get(), ttl, new AcquiredLock.Origin(transaction, mutex), context));
+                lock = Optional.of(new AcquiredLock(name, grant.get(), ttl, origin, marker, context));
             }
             return lock;
         } finally {
@@ -117,5 +137,6 @@ public final class CoordinatorTimedLocks implements DistributedLocks, AutoClosea
     @Override
     public void close() {
         context.releases().close();
+        abandoned.close();
     }
 }

@@ -50,15 +50,15 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
             throw new IllegalTransactionStateException("Transaction " + scope.transaction()
                     + " has ended in this service, so it cannot acquire the lock " + locks);
         }
-        request(scope, locks, maxWait);
+        request(scope, locks, maxWait, scope.timeLeft());
     }
 
     /** Requests the locks at this instance's cluster, which must be that of the transaction. */
-    void request(BranchScope scope, List<String> locks, @Nullable Duration maxWait) {
+    void request(BranchScope scope, List<String> locks, @Nullable Duration maxWait, Duration maxTimeout) {
         // The request begins the transaction at the coordinators even if it fails.
         scope.branches().requireDecision();
         Duration wait = Collections.min(List.of(Objects.requireNonNullElse(maxWait, defaultWait), scope.timeLeft()));
-        LockClient.Reply reply = send(scope, locks, wait);
+        LockClient.Reply reply = send(scope, locks, wait, maxTimeout);
         switch (reply.problem()) {
             case "" -> {}
             case "lock-held" ->
@@ -73,21 +73,22 @@ public final class CoordinatorTransactionLocks implements TransactionLocks {
         }
     }
 
-    private LockClient.Reply send(BranchScope scope, List<String> locks, Duration wait) {
+    private LockClient.Reply send(BranchScope scope, List<String> locks, Duration wait, Duration maxTimeout) {
         String callee = scope.branches().own().isPresent() ? participant.value() : null;
         try {
             return client.get()
                     .acquire(
                             scope.transaction(),
                             wait,
-                            left -> new TransactionLocksRequest(locks, left, timeout(scope), null, callee));
+                            left -> new TransactionLocksRequest(locks, left, timeout(scope, maxTimeout), null, callee));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CannotAcquireLockException("Interrupted while waiting for the lock " + locks, e);
         }
     }
 
-    private static Duration timeout(BranchScope scope) {
-        return Collections.max(List.of(Duration.ofMillis(scope.timeLeft().toMillis()), SHORTEST_TIMEOUT));
+    private static Duration timeout(BranchScope scope, Duration max) {
+        long millis = Math.min(scope.timeLeft().toMillis(), max.toMillis());
+        return Collections.max(List.of(Duration.ofMillis(millis), SHORTEST_TIMEOUT));
     }
 }

@@ -50,13 +50,17 @@ final class DeferredRelease {
         if (!renew()) {
             return false;
         }
+        allowReacquisition();
+        return true;
+    }
+
+    private void allowReacquisition() throws InterruptedException {
         // During lockAtLeastFor, not even the same transaction may acquire it.
-        if (delay().toMillis() <= 0) {
+        if (marker == null && delay().toMillis() <= 0) {
             marker = grants.acquire(
                             AuxiliaryLocks.marker(transaction.scope().transaction(), name), ttl(), Duration.ZERO)
                     .orElse(null);
         }
-        return true;
     }
 
     /** Renews or releases the lock, and returns whether it has ended. With {@code mayWait}, blocks until the next renewal is due. */
@@ -69,6 +73,8 @@ final class DeferredRelease {
             Optional.ofNullable(marker).ifPresent(Grant::release);
             return true;
         }
+        // If begin() could not allow it, a cancel handler that needs the lock would block the transaction forever.
+        allowReacquisition();
         finished = finished || (mayWait ? transaction.awaitFinish(interval()) : transaction.hasFinished());
         return finished && release(mayWait ? interval() : Duration.ZERO);
     }

@@ -5,6 +5,7 @@ import dev.concordat.protocol.LockName;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Requests timed locks at one cluster, regardless of global transactions. Thread-safe. */
@@ -12,16 +13,24 @@ final class Grants {
 
     private final Supplier<LockClient> client;
     private final String application;
+    private final Consumer<AbandonedRequests.Request> onInterrupt;
 
-    Grants(Supplier<LockClient> client, String application) {
+    Grants(Supplier<LockClient> client, String application, Consumer<AbandonedRequests.Request> onInterrupt) {
         this.client = client;
         this.application = application;
+        this.onInterrupt = onInterrupt;
     }
 
     Optional<Grant> acquire(LockName name, Duration ttl, Duration maxWait) throws InterruptedException {
         // A repeated request has the same holder and so gets the same grant. No other request may have it.
         String holder = application + ":" + UUID.randomUUID();
-        LockClient.Reply reply = client.get().acquire(name, holder, ttl, maxWait);
+        LockClient.Reply reply;
+        try {
+            reply = client.get().acquire(name, holder, ttl, maxWait);
+        } catch (InterruptedException e) {
+            onInterrupt.accept(new AbandonedRequests.Request(client.get(), name, holder));
+            throw e;
+        }
         if (reply.isOk()) {
             return Optional.of(new Grant(client.get(), name, holder, reply.token()));
         }

@@ -10,11 +10,14 @@ import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Observes the end of a global transaction, which needs neither its ownership nor a branch in it. Thread-safe. */
 final class TransactionWatch {
 
     private static final Duration BUDGET = Duration.ofSeconds(2);
+    private static final Pattern TIMEOUT_LIMIT = Pattern.compile("timeout .* at most (PT[0-9.HM]*[HMS])");
 
     private final BranchScope scope;
     private final CoordinatorClient cluster;
@@ -26,7 +29,8 @@ final class TransactionWatch {
         this.scope = scope;
         this.cluster = cluster;
         this.participant = participant;
-        this.grants = new Grants(cluster::locks, participant.value());
+        // An abandoned grant of the completion lock blocks no application, and soon expires.
+        this.grants = new Grants(cluster::locks, participant.value(), abandoned -> {});
         this.completion = AuxiliaryLocks.completion(scope.transaction());
     }
 
@@ -41,11 +45,25 @@ final class TransactionWatch {
 
     /** Acquires the completion lock. A sealed scope does not, because it can no longer make the initiator request a decision. */
     void register() {
-        if (isOpen()) {
-            new CoordinatorTransactionLocks(cluster::locks, participant, Duration.ZERO)
-                    .request(scope, List.of(completion.value()), null);
-            scope.branches().markLocked();
+        if (!isOpen()) {
+            return;
         }
+        try {
+            requestCompletion(scope.timeLeft());
+        } catch (LockFailures.InvalidRequest e) {
+            // Without a lock, a longer timeout than max-lifetime works up to that age. Only this error has the limit.
+            Matcher limit = TIMEOUT_LIMIT.matcher(String.valueOf(e.getMessage()));
+            if (!limit.find()) {
+                throw e;
+            }
+            requestCompletion(Duration.parse(limit.group(1)));
+        }
+        scope.branches().markLocked();
+    }
+
+    private void requestCompletion(Duration maxTimeout) {
+        new CoordinatorTransactionLocks(cluster::locks, participant, Duration.ZERO)
+                .request(scope, List.of(completion.value()), null, maxTimeout);
     }
 
     boolean hasFinished() {
