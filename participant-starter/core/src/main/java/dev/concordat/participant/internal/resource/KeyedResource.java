@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.resource;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.context.CompletingTransaction;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -56,10 +57,12 @@ final class KeyedResource implements ParticipantResource {
     private <T> T call(BranchKey branch, Function<BranchKey, T> operation, Predicate<T> mayBeUnknown) {
         BranchKey stored = stored(branch);
         BranchKey alternative = keys.alternative(branch);
-        T outcome = operation.apply(stored);
-        return !stored.equals(alternative) && (mayBeUnknown.test(outcome) || lastListed.contains(alternative))
-                ? operation.apply(alternative)
-                : outcome;
+        return CompletingTransaction.call(branch.transaction(), () -> {
+            T outcome = operation.apply(stored);
+            return !stored.equals(alternative) && (mayBeUnknown.test(outcome) || lastListed.contains(alternative))
+                    ? operation.apply(alternative)
+                    : outcome;
+        });
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.branch.BranchKey;
+import dev.concordat.participant.internal.context.CompletingTransaction;
 import dev.concordat.participant.internal.context.ExemptWrites;
 import dev.concordat.participant.internal.tcc.TccStore.State;
 import dev.concordat.participant.spi.CommitOutcome;
@@ -82,8 +83,10 @@ final class TccResource {
         Optional<String> method = group.confirm(branch);
         if (method.isPresent()) {
             scan.finished(branch, true);
-            handlers.completed(branch, method.get(), true);
-            return CommitOutcome.done();
+            return CompletingTransaction.call(branch.transaction(), () -> {
+                handlers.completed(branch, method.get(), true);
+                return CommitOutcome.done();
+            });
         }
         Attempt attempt = attempt(branch, State.CONFIRMED, resolved);
         if (attempt.error() != null) {
@@ -128,6 +131,10 @@ final class TccResource {
     }
 
     private Attempt attemptNow(BranchKey branch, State end, @Nullable ResolvedBranches check) {
+        return CompletingTransaction.call(branch.transaction(), () -> runAttempt(branch, end, check));
+    }
+
+    private Attempt runAttempt(BranchKey branch, State end, @Nullable ResolvedBranches check) {
         boolean confirm = end == State.CONFIRMED;
         TccAttempt attempt = new TccAttempt(database, handlers, running, branch, end, check);
         State state;
