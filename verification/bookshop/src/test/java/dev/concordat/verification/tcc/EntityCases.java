@@ -169,6 +169,27 @@ abstract class EntityCases {
     }
 
     @Test
+    void changeToAManagedEntityInsideAnArgumentIsStored() {
+        long id = stored();
+
+        committing(() -> tickets.exchange(new Tickets.Exchange(tickets.find(id), new Ticket())));
+
+        assertThat(states()).containsExactly("exchanged", "new");
+    }
+
+    @Test
+    void rejectsAnUnsavedEntityInsideAnArgumentOnlyIfTheTryChangesIt() {
+        Ticket old = tickets.find(stored());
+        old.state = "paid";
+
+        committing(() -> tickets.offer(new Tickets.Exchange(old, new Ticket())));
+        assertThatThrownBy(() -> committing(() -> tickets.exchange(new Tickets.Exchange(old, new Ticket()))))
+                .hasMessageContaining("belongs to its caller's persistence context");
+
+        awaitStates("new", "new");
+    }
+
+    @Test
     void independentTransactionKeepsTheRequestsFiltersAndReleasesItsConnection() {
         stored();
         tickets.flag(tickets.find(stored()));

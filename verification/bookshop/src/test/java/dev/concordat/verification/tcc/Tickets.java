@@ -57,6 +57,24 @@ class Tickets {
         ticket.state = "reserved";
     }
 
+    /** An argument that holds entities. */
+    record Exchange(Ticket old, Ticket replacement) {}
+
+    @TccBranch(name = "exchange", cancel = "undoExchange")
+    public void exchange(Exchange exchange) {
+        exchange.old().state = "exchanged";
+        entities.persist(exchange.replacement());
+    }
+
+    @TccBranch(name = "offer", cancel = "undoExchange")
+    public void offer(Exchange exchange) {
+        entities.persist(exchange.replacement());
+    }
+
+    void undoExchange(Exchange exchange) {
+        delete(exchange.replacement());
+    }
+
     void confirm(Ticket ticket) {
         ticket.state += " confirmed";
         entities.merge(ticket);

@@ -4,6 +4,7 @@ import jakarta.persistence.EntityManager;
 import java.lang.reflect.Constructor;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -44,10 +45,10 @@ record HibernateSession(SessionImplementor session) {
                 : BeanUtils.instantiateClass(ofSession, opened.unwrap(Session.class));
     }
 
-    /** Whether it manages an argument, belongs to the current tenant and has nothing to flush. */
+    /** Whether it manages an entity in the arguments, belongs to the current tenant and has nothing to flush. */
     boolean canBeSharedWith(@Nullable Object[] arguments) {
         CurrentTenantIdentifierResolver<Object> tenants = session.getFactory().getCurrentTenantIdentifierResolver();
-        return entities(Arrays.asList(arguments)).findAny().isPresent()
+        return objectsOf(arguments).flatMap(this::entities).findAny().isPresent()
                 && (tenants == null
                         || Objects.equals(tenants.resolveCurrentTenantIdentifier(), session.getTenantIdentifierValue()))
                 && Stream.of(session.getPersistenceContext().reentrantSafeEntityEntries())
@@ -71,6 +72,19 @@ record HibernateSession(SessionImplementor session) {
         return entities(value).anyMatch(key -> !other.unwrap(SessionImplementor.class)
                 .getPersistenceContext()
                 .containsEntity(key));
+    }
+
+    /** Returns the property values of each loaded entity in the arguments that it manages. */
+    List<EntitySnapshot> snapshots(@Nullable Object[] arguments) {
+        return objectsOf(arguments)
+                .flatMap(each -> Stream.ofNullable(
+                                session.getPersistenceContext().getEntry(each))
+                        .map(entry -> new EntitySnapshot(each, entry.getPersister())))
+                .toList();
+    }
+
+    private static Stream<Object> objectsOf(@Nullable Object[] arguments) {
+        return Arrays.stream(arguments).flatMap(argument -> ArgumentGraph.objectsOf(argument).stream());
     }
 
     private Stream<EntityKey> entities(@Nullable Object value) {

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.context;
 
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.orm.jpa.EntityManagerFactoryUtils;
@@ -11,7 +12,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** A request's persistence context, and the one that is bound in its place. Loaded only if JPA is on the class path. */
 record SuspendedEntityManager(
-        EntityManagerFactory factory, EntityManagerHolder original, EntityManagerHolder replacement) {
+        EntityManagerFactory factory,
+        EntityManagerHolder original,
+        EntityManagerHolder replacement,
+        List<EntitySnapshot> snapshots) {
 
     /** Returns the context under this resource key, unless it is part of a transaction, in which case Spring suspends it. */
     static @Nullable EntityManagerHolder idle(Object key) {
@@ -31,6 +35,7 @@ record SuspendedEntityManager(
         if (session != null && session.canBeSharedWith(arguments)) {
             return Optional.empty();
         }
+        List<EntitySnapshot> snapshots = session == null ? List.of() : session.snapshots(arguments);
         EntityManager opened = factory.createEntityManager();
         EntityManagerHolder replacement =
                 session == null ? new EntityManagerHolder(opened) : HibernateSession.holderLike(original, opened);
@@ -40,7 +45,7 @@ record SuspendedEntityManager(
         }
         TransactionSynchronizationManager.unbindResource(factory);
         TransactionSynchronizationManager.bindResource(factory, replacement);
-        return Optional.of(new SuspendedEntityManager(factory, original, replacement));
+        return Optional.of(new SuspendedEntityManager(factory, original, replacement, snapshots));
     }
 
     private static @Nullable HibernateSession hibernate(EntityManagerHolder holder) {
@@ -49,7 +54,17 @@ record SuspendedEntityManager(
 
     boolean isOnlyManagerOf(@Nullable Object value) {
         HibernateSession session = hibernate(original);
-        return session != null && session.managesWithout(value, replacement.getEntityManager());
+        return session != null
+                && (session.managesWithout(value, replacement.getEntityManager())
+                        || session.managesWithout(changedEntitiesIn(value), replacement.getEntityManager()));
+    }
+
+    private List<Object> changedEntitiesIn(@Nullable Object value) {
+        return snapshots.stream()
+                .filter(EntitySnapshot::hasChanged)
+                .map(EntitySnapshot::entity)
+                .filter(ArgumentGraph.objectsOf(value)::contains)
+                .toList();
     }
 
     void resume() {
