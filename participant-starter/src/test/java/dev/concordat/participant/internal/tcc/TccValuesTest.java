@@ -123,13 +123,10 @@ class TccValuesTest {
     }
 
     static Stream<Arguments> changed() {
-        Fluent fluent = new Fluent();
-        fluent.cents = 500;
         Transient notStored = new Transient();
         notStored.cents = 500;
         return Stream.of(
                 Arguments.of(new CardPayment(), "Payment instead of " + CardPayment.class.getName()),
-                Arguments.of(fluent, "value.cents would arrive as '0'"),
                 Arguments.of(notStored, "value.cents would arrive as '0'"),
                 Arguments.of(new Login(1, "secret"), "value.pin would arrive as null"),
                 Arguments.of(new Basket(Set.of(new CardPayment()), Map.of(), Optional.empty()), "value.set[*]"),
@@ -171,6 +168,17 @@ class TccValuesTest {
         String column = new StoredArguments(values.writeArguments(method, new Object[] {value}), List.of()).format();
 
         assertThat(JSON.write(values.readArguments(method, column)[0])).isEqualTo(JSON.write(value));
+    }
+
+    @Test
+    void storesTheFieldsOfAClassWithFluentAccessors() {
+        Fluent fluent = new Fluent();
+        fluent.cents = 500;
+        TccMethod method = methodFor(fluent);
+
+        String column = new StoredArguments(values.writeArguments(method, new Object[] {fluent}), List.of()).format();
+
+        assertThat(values.readArguments(method, column)[0]).hasFieldOrPropertyWithValue("cents", 500L);
     }
 
     @Test

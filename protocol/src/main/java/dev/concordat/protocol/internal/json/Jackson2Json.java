@@ -1,43 +1,49 @@
 package dev.concordat.protocol.internal.json;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JavaType;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.ObjectReader;
-import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
 import java.lang.reflect.Type;
+import java.sql.Timestamp;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 
 /** The adapter for Jackson 2, configured to read and write what Jackson 3 does by default. */
-record Jackson2Json(ObjectWriter writer, ObjectReader reader) implements Json {
+record Jackson2Json(ObjectMapper mapper) implements Json {
 
     static Json wire() {
-        ObjectMapper mapper = builder()
+        return new Jackson2Json(builder()
                 .addModule(new JavaTimeModule())
                 .defaultPropertyInclusion(
                         JsonInclude.Value.construct(JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
-                .build();
-        return new Jackson2Json(mapper.writer(), mapper.reader());
+                .build());
     }
 
     static Json ofApplication(BeanFactory beans) {
         ObjectMapper bean = beans.getBeanProvider(ObjectMapper.class).getIfUnique();
         // The mappers for XML and YAML are of the same type.
-        ObjectMapper mapper = bean != null
-                        && JsonFactory.FORMAT_NAME_JSON.equals(bean.getFactory().getFormatName())
-                ? bean
-                : builder().findAndAddModules().build();
         return new Jackson2Json(
-                mapper.writer()
-                        .with(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
-                        .without(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE),
-                mapper.reader().without(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE));
+                bean != null
+                                && JsonFactory.FORMAT_NAME_JSON.equals(
+                                        bean.getFactory().getFormatName())
+                        ? bean
+                        : builder().findAndAddModules().build());
     }
 
     private static JsonMapper.Builder builder() {
@@ -57,16 +63,62 @@ record Jackson2Json(ObjectWriter writer, ObjectReader reader) implements Json {
     @Override
     public String write(@Nullable Object value) {
         try {
-            return writer.writeValueAsString(value);
+            return mapper.writeValueAsString(value);
         } catch (IOException e) {
             throw new JsonException(e.getMessage(), e);
         }
     }
 
     @Override
+    public String write(@Nullable Object value, Type declared) {
+        JavaType type = mapper.constructType(declared);
+        try {
+            return type.isContainerType() || type.isReferenceType()
+                    ? mapper.writerFor(type).writeValueAsString(value)
+                    : write(value);
+        } catch (IOException e) {
+            throw new JsonException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Json withExactTimes() {
+        SimpleModule timestamps = new SimpleModule("concordat-timestamps")
+                .addSerializer(Timestamp.class, new TimestampWriter())
+                .addDeserializer(Timestamp.class, new TimestampReader());
+        return new Jackson2Json(mapper.copy()
+                .registerModule(timestamps)
+                .enable(SerializationFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(SerializationFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE)
+                .disable(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE));
+    }
+
+    @Override
+    public Json withAllFields() {
+        return new Jackson2Json(mapper.copy()
+                .setVisibility(PropertyAccessor.FIELD, Visibility.ANY)
+                .setDefaultPropertyInclusion(JsonInclude.Include.ALWAYS)
+                .disable(SerializationFeature.FAIL_ON_EMPTY_BEANS));
+    }
+
+    private static final class TimestampWriter extends JsonSerializer<Timestamp> {
+        @Override
+        public void serialize(Timestamp value, JsonGenerator json, SerializerProvider context) throws IOException {
+            json.writeString(value.toInstant().toString());
+        }
+    }
+
+    private static final class TimestampReader extends JsonDeserializer<Timestamp> {
+        @Override
+        public Timestamp deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return Timestamp.from(Instant.parse(json.getValueAsString()));
+        }
+    }
+
+    @Override
     public @Nullable Object readNullable(byte[] json, Type type) {
         try {
-            return reader.forType(reader.getTypeFactory().constructType(type)).readValue(json);
+            return mapper.readValue(json, mapper.constructType(type));
         } catch (IOException e) {
             throw new JsonException(e.getMessage(), e);
         }

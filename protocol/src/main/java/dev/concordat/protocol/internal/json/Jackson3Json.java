@@ -1,12 +1,24 @@
 package dev.concordat.protocol.internal.json;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect.Visibility;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import java.lang.reflect.Type;
+import java.sql.Timestamp;
+import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanFactory;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JavaType;
+import tools.jackson.databind.MapperFeature;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /** The adapter for Jackson 3. */
 record Jackson3Json(JsonMapper mapper) implements Json {
@@ -20,13 +32,7 @@ record Jackson3Json(JsonMapper mapper) implements Json {
 
     static Json ofApplication(BeanFactory beans) {
         return new Jackson3Json(beans.getBeanProvider(JsonMapper.class)
-                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build())
-                .rebuild()
-                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
-                .disable(
-                        DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE,
-                        DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                .build());
+                .getIfUnique(() -> JsonMapper.builder().findAndAddModules().build()));
     }
 
     @Override
@@ -35,6 +41,56 @@ record Jackson3Json(JsonMapper mapper) implements Json {
             return mapper.writeValueAsString(value);
         } catch (JacksonException e) {
             throw new JsonException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public String write(@Nullable Object value, Type declared) {
+        JavaType type = mapper.constructType(declared);
+        try {
+            return type.isContainerType() || type.isReferenceType()
+                    ? mapper.writerFor(type).writeValueAsString(value)
+                    : write(value);
+        } catch (JacksonException e) {
+            throw new JsonException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Json withExactTimes() {
+        SimpleModule timestamps = new SimpleModule("concordat-timestamps")
+                .addSerializer(Timestamp.class, new TimestampWriter())
+                .addDeserializer(Timestamp.class, new TimestampReader());
+        return new Jackson3Json(mapper.rebuild()
+                .addModule(timestamps)
+                .enable(DateTimeFeature.WRITE_DATES_WITH_ZONE_ID)
+                .disable(
+                        DateTimeFeature.WRITE_DATES_WITH_CONTEXT_TIME_ZONE,
+                        DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                .build());
+    }
+
+    @Override
+    public Json withAllFields() {
+        return new Jackson3Json(mapper.rebuild()
+                .enable(MapperFeature.ALLOW_FINAL_FIELDS_AS_MUTATORS)
+                .changeDefaultVisibility(visible -> visible.withFieldVisibility(Visibility.ANY))
+                .changeDefaultPropertyInclusion(configured ->
+                        JsonInclude.Value.construct(JsonInclude.Include.ALWAYS, JsonInclude.Include.ALWAYS))
+                .build());
+    }
+
+    private static final class TimestampWriter extends ValueSerializer<Timestamp> {
+        @Override
+        public void serialize(Timestamp value, JsonGenerator json, SerializationContext context) {
+            json.writeString(value.toInstant().toString());
+        }
+    }
+
+    private static final class TimestampReader extends ValueDeserializer<Timestamp> {
+        @Override
+        public Timestamp deserialize(JsonParser json, DeserializationContext context) {
+            return Timestamp.from(Instant.parse(json.getValueAsString()));
         }
     }
 

@@ -23,7 +23,7 @@ public interface Json {
     /**
      * Returns a mapper for the application's own values: its Jackson mapper bean if it has a unique one, and otherwise
      * a default mapper with the modules on the class path. This initializes the bean, so call it after startup or
-     * lazily. Times keep their offset and zone.
+     * lazily.
      */
     static Json ofApplication(BeanFactory beans) {
         return JacksonVersion.IS_3 ? Jackson3Json.ofApplication(beans) : Jackson2Json.ofApplication(beans);
@@ -31,6 +31,15 @@ public interface Json {
 
     /** Serializes a value. */
     String write(@Nullable Object value);
+
+    /** Serializes a value. The declared type of a container decides whether its elements get type ids. */
+    String write(@Nullable Object value, Type declared);
+
+    /** Returns a copy that keeps the offset and zone of times, and the nanoseconds of a {@code Timestamp}. */
+    Json withExactTimes();
+
+    /** Returns a copy that includes empty values and fields without a getter, unless they are marked as ignored. */
+    Json withAllFields();
 
     /** Serializes a value as UTF-8. */
     default byte[] writeBytes(@Nullable Object value) {

@@ -3,15 +3,18 @@ package dev.concordat.protocol.internal.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import dev.concordat.protocol.CallbackRequest;
 import dev.concordat.protocol.LeaseRequest;
 import dev.concordat.protocol.PollRequest;
 import java.math.BigDecimal;
+import java.sql.Timestamp;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -94,6 +97,31 @@ class JsonTest {
                         ResolvableType.forClassWithGenerics(List.class, Booking.class)
                                 .getType()))
                 .isEqualTo(bookings));
+    }
+
+    static class Audited {
+        ZonedDateTime due = ZonedDateTime.parse("2026-01-01T00:00Z");
+        Timestamp created = new Timestamp(0);
+
+        @JsonIgnore
+        String pin = "secret";
+    }
+
+    @ParameterizedTest
+    @MethodSource("application")
+    void copiesKeepExactTimesAndFieldsThatAreNotIgnored(Json json) {
+        Json exact = json.withExactTimes().withAllFields();
+        Audited value = new Audited();
+        value.due = ZonedDateTime.parse("2026-03-01T00:30+01:00[Europe/Berlin]");
+        value.created.setNanos(123_456_789);
+
+        String text = exact.write(value, Audited.class);
+
+        assertThat(text).doesNotContain(value.pin);
+        assertThat(exact.read(text, Audited.class))
+                .extracting("due", "created")
+                .containsExactly(value.due, value.created);
+        assertThat(json.write(value)).isEqualTo("{}");
     }
 
     @Test

@@ -26,6 +26,8 @@ class LinkageTest {
         // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
         assertThat(Linkage.problems(
                         "Jackson3Json",
+                        "Jackson3Json$TimestampReader",
+                        "Jackson3Json$TimestampWriter",
                         "HikariCredentials$Hikari7",
                         "StreamCapture",
                         "StreamBinder",

@@ -16,7 +16,12 @@ class LinkageTest {
         assertThat(SpringBootVersion.getVersion()).startsWith("4.2.");
         // Spring Cloud Stream is not on this class path, because it would configure itself in every test.
         assertThat(Linkage.problems(
-                        "Jackson2Json", "StreamCapture", "StreamBinder", "OutboxAutoConfiguration$StreamConfiguration"))
+                        "Jackson2Json",
+                        "Jackson2Json$TimestampReader",
+                        "Jackson2Json$TimestampWriter",
+                        "StreamCapture",
+                        "StreamBinder",
+                        "OutboxAutoConfiguration$StreamConfiguration"))
                 .isEmpty();
     }
 

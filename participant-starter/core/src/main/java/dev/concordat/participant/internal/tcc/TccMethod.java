@@ -10,6 +10,7 @@ import java.lang.annotation.Annotation;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
+import java.lang.reflect.TypeVariable;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -184,7 +185,14 @@ record TccMethod(
 
     /** Returns the declared type of an argument or, at the index after the last one, of the result. */
     Type valueType(int index) {
-        return GenericTypeResolver.resolveType(valueType(type, method, index).getType(), type);
+        ResolvableType declared = valueType(type, method, index);
+        if (declared.getType() instanceof TypeVariable
+                && declared.hasGenerics()
+                && !declared.hasUnresolvableGenerics()) {
+            // Spring resolves a type variable to a raw class.
+            declared = ResolvableType.forClassWithGenerics(declared.toClass(), declared.getGenerics());
+        }
+        return GenericTypeResolver.resolveType(declared.getType(), type);
     }
 
     /** Returns the name of a parameter or, at the index after the last one, of the result. */

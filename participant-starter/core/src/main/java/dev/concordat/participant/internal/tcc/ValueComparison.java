@@ -3,10 +3,12 @@ package dev.concordat.participant.internal.tcc;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Calendar;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -15,6 +17,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
@@ -23,6 +28,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.BeanUtils;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -34,8 +40,11 @@ final class ValueComparison {
 
     private static final Set<String> DEFAULTS = Set.of("0", "0.0", "false", "");
 
-    /** The values that are being compared, so that a cycle ends. */
-    private final Set<Object> ancestors = Collections.newSetFromMap(new IdentityHashMap<>());
+    /** The copies that each value equals or is being compared with, so that each pair in a graph is compared once. */
+    private final IdentityHashMap<Object, Set<Object>> matched = new IdentityHashMap<>();
+
+    /** Removes the pairs from {@link #matched}, newest first. */
+    private final Deque<Runnable> undo = new ArrayDeque<>();
 
     private ValueComparison() {}
 
@@ -53,14 +62,51 @@ final class ValueComparison {
             return arrives(path, copy == null ? "as null" : "with a value instead of null");
         }
         Object original = PersistenceContexts.HIBERNATE ? Hibernate.unproxy(value) : value;
-        if (!ancestors.add(original)) {
+        if (original instanceof String || original instanceof Number) {
+            return compareObjects(path, original, copy);
+        }
+        Set<Object> copies =
+                matched.computeIfAbsent(original, key -> Collections.newSetFromMap(new IdentityHashMap<>(1)));
+        if (!copies.add(copy)) {
             return Optional.empty();
         }
-        try {
-            return compareObjects(path, original, copy);
-        } finally {
-            ancestors.remove(original);
+        int mark = undo.size();
+        undo.push(() -> copies.remove(copy));
+        Optional<String> difference =
+                compareObjects(path, original, copy).or(() -> compareContainers(path, original, copy));
+        // The pairs that matched meanwhile may have relied on this one.
+        while (difference.isPresent() && undo.size() > mark) {
+            undo.pop().run();
         }
+        return difference;
+    }
+
+    /** Compares what a collection or map has besides its elements: a sort order, and the fields of a subclass. */
+    private Optional<String> compareContainers(String path, Object value, Object copy) {
+        if (value instanceof SortedMap<?, ?> map
+                && copy instanceof SortedMap<?, ?> other
+                && isReordered(map.keySet(), other.keySet())) {
+            return arrives(path, "in another order");
+        }
+        if (value instanceof SortedSet<?> set && copy instanceof SortedSet<?> other && isReordered(set, other)) {
+            return arrives(path, "in another order");
+        }
+        return (value instanceof Collection || value instanceof Map)
+                        && value.getClass() == copy.getClass()
+                        && extendsJdkImplementation(value.getClass())
+                ? compareFields(path, value, copy)
+                : Optional.empty();
+    }
+
+    private boolean isReordered(Set<?> elements, Set<?> copies) {
+        return compareOrdered("", elements.toArray(), copies.toArray()).isPresent();
+    }
+
+    /** The fields of any other collection class are its storage, which may differ for equal elements. */
+    private static boolean extendsJdkImplementation(Class<?> type) {
+        return isOfJdk(type)
+                ? type != Object.class && !Modifier.isAbstract(type.getModifiers())
+                : extendsJdkImplementation(Objects.requireNonNull(type.getSuperclass()));
     }
 
     private Optional<String> compareObjects(String path, Object value, Object copy) {
@@ -102,6 +148,10 @@ final class ValueComparison {
         if (opaque) {
             return arrives(path, DEFAULTS.contains(copy.toString()) ? "as '" + copy + "'" : "with another value");
         }
+        return compareFields(path, value, copy);
+    }
+
+    private Optional<String> compareFields(String path, Object value, Object copy) {
         List<Field> fields = new ArrayList<>();
         ReflectionUtils.doWithFields(value.getClass(), fields::add, ValueComparison::holdsData);
         return first(fields.stream(), field -> compareField(path, field, value, copy));
@@ -129,9 +179,28 @@ final class ValueComparison {
 
     private Optional<String> compareUnordered(String path, Collection<?> elements, Collection<?> copies) {
         Map<@Nullable Object, @Nullable Object> unmatched = new LinkedHashMap<>();
-        copies.forEach(copy -> unmatched.put(copy, copy));
+        byFingerprint(copies).forEach(copy -> unmatched.put(copy, copy));
         return compareSizes(path, elements.size(), copies.size())
-                .or(() -> first(elements.stream(), element -> removeMatch(path + "[*]", element, unmatched)));
+                .or(() -> first(byFingerprint(elements), element -> removeMatch(path + "[*]", element, unmatched)));
+    }
+
+    /** Puts the elements of equal sets in a similar order, so that one without {@code equals} finds its match early. */
+    private static Stream<?> byFingerprint(Collection<?> elements) {
+        Map<Integer, List<@Nullable Object>> groups = new TreeMap<>();
+        for (Object element : elements) {
+            groups.computeIfAbsent(element == null ? 0 : fingerprint(element), key -> new ArrayList<>())
+                    .add(element);
+        }
+        return groups.values().stream().flatMap(List::stream);
+    }
+
+    private static int fingerprint(Object value) {
+        List<@Nullable Object> simple = new ArrayList<>();
+        ReflectionUtils.doWithFields(
+                value.getClass(),
+                field -> simple.add(field.get(value)),
+                field -> holdsData(field) && BeanUtils.isSimpleValueType(field.getType()));
+        return simple.hashCode();
     }
 
     private Optional<String> removeMatch(
@@ -162,8 +231,11 @@ final class ValueComparison {
         if (value.getClass() != copy.getClass() || value.getClass().isArray()) {
             return false;
         }
-        if (value instanceof Calendar calendar) {
-            return calendar.compareTo((Calendar) copy) == 0;
+        if (value instanceof Calendar calendar && copy instanceof Calendar other) {
+            long time = calendar.getTimeInMillis();
+            return time == other.getTimeInMillis()
+                    && calendar.getTimeZone().getOffset(time)
+                            == other.getTimeZone().getOffset(time);
         }
         // Of the classes without equals, some hold data. The others are locks, formatters and the like.
         boolean isData = value instanceof Number
