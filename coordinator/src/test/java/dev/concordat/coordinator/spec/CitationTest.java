@@ -92,13 +92,12 @@ class CitationTest {
         assertThat(missing).isEmpty();
     }
 
-    /** Decision records are exempt: they are never edited, so they may use outdated names. */
     @Test
     void everyTestThatAPageNamesExists() throws IOException {
         List<String> missing = new ArrayList<>();
         List<Path> files = texts();
         for (Path page : files) {
-            if (page.toString().endsWith(".md") && !page.startsWith(DOCS.resolve("adr"))) {
+            if (page.toString().endsWith(".md")) {
                 for (MatchResult named :
                         TEST.matcher(Files.readString(page)).results().toList()) {
                     if (!isATest(files, named.group(1), named.group(2))) {
