@@ -7,7 +7,6 @@ import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Secrets;
-import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import dev.concordat.protocol.internal.XaNames;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;

@@ -5,7 +5,6 @@ import dev.concordat.coordinator.cli.audit.judgement.PostgresServerReading;
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.audit.judgement.ServerReading;
 import dev.concordat.coordinator.cli.client.Secrets;
-import dev.concordat.participant.internal.branch.BranchEvidence.Prepared;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
