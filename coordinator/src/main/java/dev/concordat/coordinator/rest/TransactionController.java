@@ -6,8 +6,11 @@ import dev.concordat.coordinator.runtime.DeliveryWatch;
 import dev.concordat.coordinator.runtime.PendingCall;
 import dev.concordat.coordinator.runtime.Requester;
 import dev.concordat.coordinator.security.AllowedTo;
+import dev.concordat.coordinator.security.Caller;
 import dev.concordat.coordinator.security.Role;
+import dev.concordat.coordinator.transaction.Active;
 import dev.concordat.coordinator.transaction.GlobalTransaction;
+import dev.concordat.coordinator.transaction.LockTable;
 import dev.concordat.coordinator.transaction.Rejection;
 import dev.concordat.coordinator.transaction.Reply;
 import dev.concordat.coordinator.transaction.TransactionEvent;
@@ -92,10 +95,20 @@ final class TransactionController {
     @ApiResponse(responseCode = "200", description = "the transaction")
     TransactionView get(@PathVariable String id, HttpServletRequest http) {
         GlobalTransaction found = Rejections.transaction(coordinator.find(identifiers.transaction(id)));
-        if (!Callers.of(http).mayRead(found.header().owner())) {
+        if (!mayRead(Callers.of(http), found)) {
             throw Rejections.problem(new Rejection.NotOwner(found.id()));
         }
         return views.of(found);
+    }
+
+    /** If a called service began a transaction with a lock, its initiator is unknown until the decision. */
+    private boolean mayRead(Caller caller, GlobalTransaction transaction) {
+        String owner = transaction.header().owner();
+        LockTable locks = coordinator.applied().locks();
+        boolean unclaimed = owner == null
+                && transaction instanceof Active
+                && (locks.isHolder(transaction.id()) || locks.isWaiting(transaction.id()));
+        return unclaimed ? caller.hasAny(Role.VIEWER) : caller.mayRead(owner);
     }
 
     @PostMapping("/{id}/commit")

@@ -71,6 +71,7 @@ class OwnershipMatrixTest {
             assertThat(walk(outsider, () -> node.newId().value(), lock).values())
                     .as(outsider)
                     .noneMatch(answer -> answer.response().body().contains(id));
+            assertThat(view(outsider, id).status()).isEqualTo(403);
         }
         for (String reader : List.of("viewer", "operator")) {
             assertThat(send(reader, "GET", "/v1/locks/" + lock, null).text("transaction"))
