@@ -120,6 +120,18 @@ class JmsProvidersIT extends BrokerCases {
     }
 
     @Test
+    void warnsOfAJmsTransactionManagerThatIsNotABean(CapturedOutput output) {
+        JmsTemplate jms = template(JmsProvider.CLASSIC);
+        TransactionTemplate transaction =
+                new TransactionTemplate(new JmsTransactionManager(Objects.requireNonNull(jms.getConnectionFactory())));
+
+        work.global(() -> transaction.executeWithoutResult(status -> jms.convertAndSend(name, "untracked")));
+
+        assertThat(output).contains("Declare the manager as a bean");
+        assertThat(concordat.publishedMessages()).hasSize(1);
+    }
+
+    @Test
     void followsAJmsTransactionManagerWithoutAWarning(CapturedOutput output) {
         JmsTemplate jms = template(JmsProvider.CLASSIC);
         TransactionTemplate transaction = new TransactionTemplate(

@@ -12,8 +12,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the messages that the application sends inside a global transaction. They join the current local transaction.
@@ -21,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Outbox {
 
+    private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
+
+    private final AtomicBoolean warnedOfUntracked = new AtomicBoolean();
     private final Supplier<HeldBranches> held;
     private final Supplier<ObservationRegistry> observations;
     private final long maxBytes;
@@ -103,6 +109,12 @@ public final class Outbox {
     @Nullable
     LocalMessages local(BranchScope scope) {
         SendingTransaction transaction = SendingTransaction.current(scope);
+        if (transaction == null && SendingTransaction.isUntracked() && !warnedOfUntracked.getAndSet(true)) {
+            LOG.warn(
+                    "A message was sent under a JmsTransactionManager or RabbitTransactionManager that is not a bean, so that"
+                            + " manager's rollback does not withhold it. Declare the manager as a bean, transaction={}",
+                    scope.transaction());
+        }
         return transaction == null
                 ? null
                 : LocalMessages.of(transaction, held.get(), messages -> {

@@ -10,6 +10,7 @@ import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
 import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.ResourceHolderSupport;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /**
@@ -42,6 +43,16 @@ record SendingTransaction(
         return begun.beganIn(scope) && (synchronizing || !begun.isEnding())
                 ? new SendingTransaction(begun, null)
                 : null;
+    }
+
+    /** Whether the thread has a broker's transaction whose end neither a listener nor a synchronization reports. */
+    static boolean isUntracked() {
+        return !TransactionSynchronizationManager.isSynchronizationActive()
+                && LocalTransactions.innermost().isEmpty()
+                && TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(resource -> resource instanceof ResourceHolderSupport holder
+                                && holder.isSynchronizedWithTransaction()
+                                && holder.getClass().getSimpleName().matches(".*(Jms|Rabbit)ResourceHolder"));
     }
 
     /** Other connections that are bound to the thread belong to outer transactions, which can end differently. */

@@ -24,22 +24,30 @@ final class RelayEvents {
     }
 
     void failed(Message message, String error) {
-        warn(
-                "Could not publish a message, retrying. Later messages with its key wait, channel={}, id={}, destination={}, problem={}",
-                message.channel(),
-                message.id(),
-                message.destination(),
-                error);
+        if (claimWarning()) {
+            LOG.warn(
+                    "Could not publish a message, retrying. Later messages with its key wait, channel={}, id={}, destination={}, problem={}",
+                    message.channel(),
+                    message.id(),
+                    message.destination(),
+                    error);
+        }
     }
 
     void databaseFailed(String channel, Throwable failure) {
-        warn("Could not read or update the outbox, retrying, channel={}, problem={}", channel, failure.toString());
+        if (claimWarning()) {
+            LOG.warn(
+                    "Could not read or update the outbox, retrying, channel={}, problem={}",
+                    channel,
+                    failure.toString());
+        }
     }
 
-    private void warn(String text, Object... values) {
-        if (System.nanoTime() - warnedAt >= WARNING_INTERVAL.toNanos()) {
+    private boolean claimWarning() {
+        boolean due = System.nanoTime() - warnedAt >= WARNING_INTERVAL.toNanos();
+        if (due) {
             warnedAt = System.nanoTime();
-            LOG.warn(text, values);
         }
+        return due;
     }
 }
