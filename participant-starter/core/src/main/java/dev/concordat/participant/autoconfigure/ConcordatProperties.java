@@ -67,8 +67,8 @@ public record ConcordatProperties(
      * How this service participates in global transactions.
      *
      * @param name Participant name, shared by all instances. Defaults to spring.application.name.
-     * @param url URL at which coordinators and other instances reach this instance. Defaults to loopback and the
-     *     server's port.
+     * @param url URL at which coordinators and other instances reach this instance. Defaults to the address that
+     *     reaches the coordinators, and the server's port.
      * @param instance Name of this instance. Random by default.
      * @param token Bearer token that HTTP callbacks must carry.
      * @param tokenFile File with the accepted callback tokens, one per line. Reloaded when it changes.
