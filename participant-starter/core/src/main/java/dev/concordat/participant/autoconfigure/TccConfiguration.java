@@ -18,6 +18,7 @@ import dev.concordat.participant.internal.tcc.TccRuntime;
 import dev.concordat.participant.internal.tcc.TccSchema;
 import dev.concordat.participant.spi.Enlister;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
@@ -94,15 +95,16 @@ class TccConfiguration {
                 context.getBean(FenceProperties.class).retention().orElse(null));
     }
 
-    private static CoordinatorClient coordinators(ApplicationContext context, BranchKey branch) {
+    private static Optional<CoordinatorClient> coordinators(ApplicationContext context, BranchKey branch) {
         Clusters clusters = context.getBean(Clusters.class);
         String id = branch.cluster();
-        return (id == null ? clusters.defaultCluster() : clusters.find(id).orElseThrow()).client();
+        return (id == null ? Optional.of(clusters.defaultCluster()) : clusters.find(id))
+                .map(cluster -> cluster.client());
     }
 
     private static LockGuards guards(ApplicationContext context) {
         return new LockGuards(
-                branch -> coordinators(context, branch),
+                branch -> coordinators(context, branch).orElseThrow(),
                 context.getBean(ResourceRouter.class),
                 context.getBean(Identity.class).participant());
     }

@@ -10,18 +10,20 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Queries whether an operator has resolved a branch, and so has done the work of its handler. Thread-safe. */
-public record ResolvedBranches(Function<BranchKey, CoordinatorClient> coordinators, ParticipantName participant) {
+public record ResolvedBranches(
+        Function<BranchKey, Optional<CoordinatorClient>> coordinators, ParticipantName participant) {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Returns empty if no coordinator responded. */
+    /** Returns empty if no coordinator responded, and false if this instance does not know the branch's cluster. */
     Optional<Boolean> isResolved(BranchKey branch) {
         Inquiry inquiry =
                 new Inquiry(branch.transaction().value(), branch.branch().value(), null, participant.value());
-        return coordinators
-                .apply(branch)
-                .outcomes(List.of(inquiry), TIMEOUT)
-                .map(response ->
-                        response.outcomes().stream().anyMatch(outcome -> Boolean.TRUE.equals(outcome.resolved())));
+        CoordinatorClient cluster = coordinators.apply(branch).orElse(null);
+        if (cluster == null) {
+            return Optional.of(false);
+        }
+        return cluster.outcomes(List.of(inquiry), TIMEOUT).map(response -> response.outcomes().stream()
+                .anyMatch(outcome -> Boolean.TRUE.equals(outcome.resolved())));
     }
 }
