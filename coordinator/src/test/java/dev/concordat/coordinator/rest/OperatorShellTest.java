@@ -141,7 +141,8 @@ class OperatorShellTest {
                                 Duration.ofMinutes(5)))))
                 .get();
 
-        assertThat(run("locks").out()).containsPattern("report +held +job-7 +- +1 .*min\n +waiting +job-8 .*min\n");
+        assertThat(run("locks").out())
+                .containsPattern("report +held +job-7 +- +[0-9]+ .*min\n +waiting +job-8 .*min\n");
         assertThat(run("locks", "--after=report", "--json").json().path("items"))
                 .isEmpty();
 

@@ -11,6 +11,7 @@ import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.resource.ScopeEnlister;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.ParticipantResource;
+import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.CommitResult;
@@ -80,9 +81,11 @@ public abstract class ParticipantResourceContract<R extends ParticipantResource>
         BranchKey branch = prepare(transaction, item);
         R other = instance(enlister);
 
-        untilFinal(() -> isInDoubt(other, branch), Boolean::booleanValue);
+        // A resource may skip a scan, so the assertions use the listing that had the branch.
+        List<PreparedBranch> listed = untilFinal(other::inDoubt, all -> all.stream()
+                .anyMatch(found -> found.branch().equals(branch)));
 
-        assertThat(other.inDoubt())
+        assertThat(listed)
                 .filteredOn(found -> found.branch().equals(branch))
                 .singleElement()
                 .satisfies(found -> assertThat(found.timeout()).isPositive().isLessThanOrEqualTo(TIMEOUT))
