@@ -115,7 +115,7 @@ class LimitsIT {
     @Test
     void allUnfinishedTransactions() throws Exception {
         try (LoadedNode node = new LoadedNode(directory, "6g")) {
-            String commit = branches(1, "prepared").substring(1);
+            String commit = branches(1, "prepared").replace("{'await':'decision',", "");
             IntFunction<String> batch = i -> node.send(
                     "POST",
                     "/v1/commits",

@@ -25,6 +25,7 @@ class LockLimitsIT {
     Path directory = Path.of("");
 
     @Test
+    @Tag("exhaustive")
     void fullQueueForASharedLockIsGrantedAndSurvivesAKill() throws Exception {
         List<String> holders = ids(1_024);
         try (LoadedNode node = new LoadedNode(directory, "512m")) {
@@ -44,6 +45,17 @@ class LockLimitsIT {
         }
         try (LoadedNode node = new LoadedNode(directory, "512m")) {
             awaitWaiters(node, 1_023);
+        }
+    }
+
+    @Test
+    void limitsOfOneRequestWhileOthersQueueForASharedLock() throws Exception {
+        try (LoadedNode node = new LoadedNode(directory, "256m")) {
+            node.sendAll(150, 4, i -> lock(node, NodeProcess.identifier(), List.of("customer:" + i)));
+            List<CompletableFuture<String>> waiters =
+                    request(node, ids(150), i -> List.of("customer:" + i, "merchant"));
+            awaitWaiters(node, waiters.size());
+
             assertThat(timed(node, "n".repeat(200), "7d", "1h")).startsWith("200");
             assertThat(timed(node, "n".repeat(201), "7d", "1h"))
                     .startsWith("400")
