@@ -1,6 +1,5 @@
 package dev.concordat.participant.internal.hibernate;
 
-import dev.concordat.participant.hibernate.CacheIntegrator;
 import jakarta.persistence.EntityManagerFactory;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -19,7 +18,7 @@ import org.springframework.core.PriorityOrdered;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 import org.springframework.orm.jpa.EntityManagerFactoryInfo;
 
-/** Applies {@link CacheIntegrator} once to each Hibernate session factory that is a bean. */
+/** Registers {@link CacheListener} once with each Hibernate session factory that is a bean. */
 public final class CachePostProcessor implements BeanPostProcessor, SmartInitializingSingleton, PriorityOrdered {
 
     private static final Set<String> SESSION_FACTORY_BEANS = Set.of(
