@@ -51,7 +51,7 @@ class EnlistingEndsTest {
         BaseConnection driver = connection.unwrap(BaseConnection.class);
         update(driver, "set default_transaction_read_only = off");
 
-        assertThatThrownBy(() -> enlisting().left(DriverView.State.IDLE, false))
+        assertThatThrownBy(() -> enlisting().interceptor().onSuccess(DriverView.State.IDLE, false))
                 .isInstanceOf(BranchRefusedException.class)
                 .hasMessageContaining("@Transactional");
 
@@ -95,7 +95,7 @@ class EnlistingEndsTest {
         connection.unwrap(BaseConnection.class).commit();
         SQLException failure = new SQLException("raised by the procedure", "P0001");
 
-        Exception thrown = enlisting().failed(failure, DriverView.State.OPEN);
+        Exception thrown = enlisting().interceptor().onFailure(failure, DriverView.State.OPEN);
 
         assertThat(thrown)
                 .isInstanceOf(BranchRefusedException.class)
@@ -169,9 +169,9 @@ class EnlistingEndsTest {
             Connection own = holding.connection();
             update(own, INSERT);
             EnlistingConnection told = own.unwrap(EnlistingConnection.class);
-            told.starts(mock());
+            told.interceptor().beforeStatement(mock());
 
-            told.rests();
+            told.interceptor().afterStatement();
 
             CompletableFuture.runAsync(holding.held::close).get();
             assertThat(holding.server.sent()).endsWith("rollback");

@@ -10,8 +10,15 @@ import java.util.concurrent.Executor;
 /** A connection that behaves like a pooled one: closing it leaves the driver's connection open and unchanged. */
 public final class KeptOpen extends DelegatingConnection {
 
+    private final Connection delegate;
+
     public KeptOpen(Connection delegate) {
-        super(delegate);
+        this.delegate = delegate;
+    }
+
+    @Override
+    Connection delegate() {
+        return delegate;
     }
 
     @Override

@@ -31,38 +31,40 @@ class WatchedStatementTest {
     private static final DriverView.State BEFORE = DriverView.State.OPEN;
 
     private final EnlistingConnection connection = mock();
+    private final StatementInterceptor interceptor = mock();
     private final PreparedStatement real = mock();
     private final Connection madeOn = mock();
     private PreparedStatement statement = real;
 
     @BeforeEach
     void watch() throws SQLException {
+        when(connection.interceptor()).thenReturn(interceptor);
         when(connection.delegate()).thenReturn(madeOn);
-        when(connection.starts(any())).thenReturn(BEFORE);
+        when(interceptor.beforeStatement(any())).thenReturn(BEFORE);
         statement = WatchedStatement.of(PreparedStatement.class, connection, real, SQL);
     }
 
     private void isSeen(boolean written) throws SQLException {
-        verify(connection).left(BEFORE, written);
+        verify(interceptor).onSuccess(BEFORE, written);
     }
 
     @Test
     void notifiesTheConnectionBeforeAndAfterExecution() throws SQLException {
         statement.executeUpdate();
 
-        InOrder order = inOrder(connection, real);
-        order.verify(connection).entering(SQL);
-        order.verify(connection).checkPresent(madeOn);
-        order.verify(connection).starts(real);
+        InOrder order = inOrder(interceptor, real);
+        order.verify(interceptor).beforeOperation(SQL);
+        order.verify(interceptor).requireCurrentConnection(madeOn);
+        order.verify(interceptor).beforeStatement(real);
         order.verify(real).executeUpdate();
-        order.verify(connection).left(BEFORE, false);
+        order.verify(interceptor).onSuccess(BEFORE, false);
     }
 
     @Test
     void sqlArgumentTakesPrecedenceOverThePreparedSql() throws SQLException {
         statement.execute("select 1");
 
-        verify(connection).entering("select 1");
+        verify(interceptor).beforeOperation("select 1");
     }
 
     @ParameterizedTest
@@ -110,12 +112,12 @@ class WatchedStatementTest {
     @Test
     void eachSqlTextOfABatchIsInspected() throws SQLException {
         statement.addBatch("commit");
-        verify(connection).entering("commit");
+        verify(interceptor).beforeOperation("commit");
         verify(real).addBatch("commit");
 
         statement.addBatch();
 
-        verify(connection).entering(any());
+        verify(interceptor).beforeOperation(any());
         verify(real).addBatch();
     }
 
@@ -124,11 +126,11 @@ class WatchedStatementTest {
         SQLException failed = new SQLException("no");
         SQLException explained = new SQLException("why");
         when(real.executeQuery()).thenThrow(failed);
-        when(connection.failed(failed, BEFORE)).thenReturn(explained);
+        when(interceptor.onFailure(failed, BEFORE)).thenReturn(explained);
 
         assertThatThrownBy(statement::executeQuery).isSameAs(explained);
 
-        verify(connection, never()).left(any(), anyBoolean());
+        verify(interceptor, never()).onSuccess(any(), anyBoolean());
     }
 
     @Test
@@ -137,7 +139,7 @@ class WatchedStatementTest {
 
         assertThatThrownBy(statement::executeQuery).hasMessage("the driver's");
 
-        verify(connection).rests();
+        verify(interceptor).afterStatement();
     }
 
     @Test
@@ -175,14 +177,14 @@ class WatchedStatementTest {
         watched.getRow();
         watched.moveToInsertRow();
         watched.next();
-        verify(connection, never()).entering(any());
+        verify(interceptor, never()).beforeOperation(any());
         watched.insertRow();
 
-        InOrder order = inOrder(connection, rows);
-        order.verify(connection).entering(null);
-        order.verify(connection).starts(real);
+        InOrder order = inOrder(interceptor, rows);
+        order.verify(interceptor).beforeOperation(null);
+        order.verify(interceptor).beforeStatement(real);
         order.verify(rows).insertRow();
-        order.verify(connection).rests();
+        order.verify(interceptor).afterStatement();
     }
 
     @Test
@@ -193,7 +195,7 @@ class WatchedStatementTest {
         when(real.executeQuery()).thenReturn(rows);
         when(real.getResultSetConcurrency()).thenReturn(ResultSet.CONCUR_UPDATABLE);
         doThrow(failed).when(rows).updateRow();
-        when(connection.failed(failed, BEFORE)).thenReturn(explained);
+        when(interceptor.onFailure(failed, BEFORE)).thenReturn(explained);
         ResultSet watched = statement.executeQuery();
 
         assertThatThrownBy(watched::updateRow).isSameAs(explained);

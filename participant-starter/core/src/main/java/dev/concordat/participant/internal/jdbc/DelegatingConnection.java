@@ -24,233 +24,221 @@ import org.jspecify.annotations.Nullable;
  */
 abstract class DelegatingConnection implements Connection {
 
-    private Connection delegate;
-
-    DelegatingConnection(Connection delegate) {
-        this.delegate = delegate;
-    }
-
-    final Connection delegate() {
-        return delegate;
-    }
-
-    /** Forwards all further calls to {@code other}. */
-    void delegateTo(Connection other) {
-        delegate = other;
-    }
+    /** Returns the connection that currently receives the calls. */
+    abstract Connection delegate();
 
     @Override
     public String nativeSQL(String first) throws SQLException {
-        return delegate.nativeSQL(first);
+        return delegate().nativeSQL(first);
     }
 
     @Override
     public boolean getAutoCommit() throws SQLException {
-        return delegate.getAutoCommit();
+        return delegate().getAutoCommit();
     }
 
     @Override
     public boolean isClosed() throws SQLException {
-        return delegate.isClosed();
+        return delegate().isClosed();
     }
 
     @Override
     public DatabaseMetaData getMetaData() throws SQLException {
-        return delegate.getMetaData();
+        return delegate().getMetaData();
     }
 
     @Override
     public void setReadOnly(boolean first) throws SQLException {
-        delegate.setReadOnly(first);
+        delegate().setReadOnly(first);
     }
 
     @Override
     public boolean isReadOnly() throws SQLException {
-        return delegate.isReadOnly();
+        return delegate().isReadOnly();
     }
 
     @Override
     public void setCatalog(String first) throws SQLException {
-        delegate.setCatalog(first);
+        delegate().setCatalog(first);
     }
 
     @Override
     public @Nullable String getCatalog() throws SQLException {
-        return delegate.getCatalog();
+        return delegate().getCatalog();
     }
 
     @Override
     public void setTransactionIsolation(int first) throws SQLException {
-        delegate.setTransactionIsolation(first);
+        delegate().setTransactionIsolation(first);
     }
 
     @Override
     public int getTransactionIsolation() throws SQLException {
-        return delegate.getTransactionIsolation();
+        return delegate().getTransactionIsolation();
     }
 
     @Override
     public @Nullable SQLWarning getWarnings() throws SQLException {
-        return delegate.getWarnings();
+        return delegate().getWarnings();
     }
 
     @Override
     public void clearWarnings() throws SQLException {
-        delegate.clearWarnings();
+        delegate().clearWarnings();
     }
 
     @Override
     public Map<String, Class<?>> getTypeMap() throws SQLException {
-        return delegate.getTypeMap();
+        return delegate().getTypeMap();
     }
 
     @Override
     public void setTypeMap(Map<String, Class<?>> first) throws SQLException {
-        delegate.setTypeMap(first);
+        delegate().setTypeMap(first);
     }
 
     @Override
     public void setHoldability(int first) throws SQLException {
-        delegate.setHoldability(first);
+        delegate().setHoldability(first);
     }
 
     @Override
     public int getHoldability() throws SQLException {
-        return delegate.getHoldability();
+        return delegate().getHoldability();
     }
 
     @Override
     public Savepoint setSavepoint() throws SQLException {
-        return delegate.setSavepoint();
+        return delegate().setSavepoint();
     }
 
     @Override
     public Savepoint setSavepoint(String first) throws SQLException {
-        return delegate.setSavepoint(first);
+        return delegate().setSavepoint(first);
     }
 
     @Override
     public void rollback(Savepoint first) throws SQLException {
-        delegate.rollback(first);
+        delegate().rollback(first);
     }
 
     @Override
     public void releaseSavepoint(Savepoint first) throws SQLException {
-        delegate.releaseSavepoint(first);
+        delegate().releaseSavepoint(first);
     }
 
     @Override
     public Clob createClob() throws SQLException {
-        return delegate.createClob();
+        return delegate().createClob();
     }
 
     @Override
     public Blob createBlob() throws SQLException {
-        return delegate.createBlob();
+        return delegate().createBlob();
     }
 
     @Override
     public NClob createNClob() throws SQLException {
-        return delegate.createNClob();
+        return delegate().createNClob();
     }
 
     @Override
     public SQLXML createSQLXML() throws SQLException {
-        return delegate.createSQLXML();
+        return delegate().createSQLXML();
     }
 
     @Override
     public boolean isValid(int first) throws SQLException {
-        return delegate.isValid(first);
+        return delegate().isValid(first);
     }
 
     @Override
     public void setClientInfo(String first, String second) throws SQLClientInfoException {
-        delegate.setClientInfo(first, second);
+        delegate().setClientInfo(first, second);
     }
 
     @Override
     public void setClientInfo(Properties first) throws SQLClientInfoException {
-        delegate.setClientInfo(first);
+        delegate().setClientInfo(first);
     }
 
     @Override
     public @Nullable String getClientInfo(String first) throws SQLException {
-        return delegate.getClientInfo(first);
+        return delegate().getClientInfo(first);
     }
 
     @Override
     public Properties getClientInfo() throws SQLException {
-        return delegate.getClientInfo();
+        return delegate().getClientInfo();
     }
 
     @Override
     public Array createArrayOf(String first, Object[] second) throws SQLException {
-        return delegate.createArrayOf(first, second);
+        return delegate().createArrayOf(first, second);
     }
 
     @Override
     public Struct createStruct(String first, Object[] second) throws SQLException {
-        return delegate.createStruct(first, second);
+        return delegate().createStruct(first, second);
     }
 
     @Override
     public void setSchema(String first) throws SQLException {
-        delegate.setSchema(first);
+        delegate().setSchema(first);
     }
 
     @Override
     public @Nullable String getSchema() throws SQLException {
-        return delegate.getSchema();
+        return delegate().getSchema();
     }
 
     @Override
     public void setNetworkTimeout(Executor first, int second) throws SQLException {
-        delegate.setNetworkTimeout(first, second);
+        delegate().setNetworkTimeout(first, second);
     }
 
     @Override
     public int getNetworkTimeout() throws SQLException {
-        return delegate.getNetworkTimeout();
+        return delegate().getNetworkTimeout();
     }
 
     @Override
     public void beginRequest() throws SQLException {
-        delegate.beginRequest();
+        delegate().beginRequest();
     }
 
     @Override
     public void endRequest() throws SQLException {
-        delegate.endRequest();
+        delegate().endRequest();
     }
 
     @Override
     public boolean setShardingKeyIfValid(ShardingKey first, ShardingKey second, int third) throws SQLException {
-        return delegate.setShardingKeyIfValid(first, second, third);
+        return delegate().setShardingKeyIfValid(first, second, third);
     }
 
     @Override
     public boolean setShardingKeyIfValid(ShardingKey first, int second) throws SQLException {
-        return delegate.setShardingKeyIfValid(first, second);
+        return delegate().setShardingKeyIfValid(first, second);
     }
 
     @Override
     public void setShardingKey(ShardingKey first, ShardingKey second) throws SQLException {
-        delegate.setShardingKey(first, second);
+        delegate().setShardingKey(first, second);
     }
 
     @Override
     public void setShardingKey(ShardingKey first) throws SQLException {
-        delegate.setShardingKey(first);
+        delegate().setShardingKey(first);
     }
 
     @Override
     public <T> T unwrap(Class<T> type) throws SQLException {
-        return type.isInstance(this) ? type.cast(this) : delegate.unwrap(type);
+        return type.isInstance(this) ? type.cast(this) : delegate().unwrap(type);
     }
 
     @Override
     public boolean isWrapperFor(Class<?> type) throws SQLException {
-        return type.isInstance(this) || delegate.isWrapperFor(type);
+        return type.isInstance(this) || delegate().isWrapperFor(type);
     }
 }

@@ -2,7 +2,6 @@ package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ContextSnapshot;
-import dev.concordat.participant.internal.jdbc.EnlistingConnection.Again;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -56,13 +55,13 @@ public final class EnlistingDataSource extends DelegatingDataSource {
     }
 
     /** Wraps the connection unless it already enlists. A lazy connection is not fetched for this check. */
-    private Connection enlisting(Connection connection, Again again) throws SQLException {
+    private Connection enlisting(Connection connection, ConnectionSupplier replacements) throws SQLException {
         boolean enlists = !(getTargetDataSource() instanceof LazyConnectionDataSourceProxy)
                 && connection.isWrapperFor(EnlistingConnection.class);
         if (enlists) {
             return connection;
         }
-        EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, again);
+        EnlistingConnection enlisting = new EnlistingConnection(connection, enlistment, replacements);
         if (BranchScope.current().isPresent()
                 && enlistment.independentPackages().acquiresConnectionFrom(DataSource.class)) {
             enlisting.belongsToIndependentCode();

@@ -8,7 +8,7 @@ import org.springframework.util.ClassUtils;
  */
 final class IsolatedWork {
 
-    private static final int NEAR = 24;
+    private static final int NEAR = 25;
     private static final String PACKAGE = "org.hibernate.resource.transaction.";
     private static final boolean PRESENT =
             ClassUtils.isPresent(PACKAGE + "spi.IsolationDelegate", IsolatedWork.class.getClassLoader());

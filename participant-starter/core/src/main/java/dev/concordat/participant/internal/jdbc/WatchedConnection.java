@@ -10,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 /** A connection whose statements report their executions. It overrides every method that creates a statement. */
 abstract class WatchedConnection extends DelegatingConnection {
 
-    WatchedConnection(Connection delegate) {
-        super(delegate);
-    }
-
     /** Returns the connection on which to create the next statement. */
     abstract Connection forStatements() throws SQLException;
 

@@ -12,18 +12,20 @@ import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A statement proxy that notifies its connection before and after each execution. A dynamic proxy suffices: only a few
+ * A statement proxy that calls a {@link StatementInterceptor} before and after each execution. A dynamic proxy suffices: only a few
  * of the interfaces' roughly two hundred methods matter, and its overhead is negligible compared with a round trip.
  */
 final class WatchedStatement implements InvocationHandler {
 
     private final EnlistingConnection connection;
+    private final StatementInterceptor interceptor;
     private final Statement delegate;
     private final Connection madeOn;
     private final @Nullable String sql;
 
     private WatchedStatement(EnlistingConnection connection, Statement delegate, @Nullable String sql) {
         this.connection = connection;
+        this.interceptor = connection.interceptor();
         this.delegate = delegate;
         this.madeOn = connection.delegate();
         this.sql = sql;
@@ -50,7 +52,7 @@ final class WatchedStatement implements InvocationHandler {
                     "executeLargeBatch" -> execute(method, arguments);
             case "addBatch" -> {
                 if (text(arguments) instanceof String added) {
-                    connection.entering(added);
+                    interceptor.beforeOperation(added);
                 }
                 yield forward(method, arguments);
             }
@@ -73,19 +75,19 @@ final class WatchedStatement implements InvocationHandler {
     }
 
     private @Nullable Object execute(Method method, @Nullable Object @Nullable [] arguments) throws Throwable {
-        connection.entering(text(arguments) instanceof String given ? given : sql);
-        connection.checkPresent(madeOn);
-        DriverView.State before = connection.starts(delegate);
+        interceptor.beforeOperation(text(arguments) instanceof String given ? given : sql);
+        interceptor.requireCurrentConnection(madeOn);
+        DriverView.State before = interceptor.beforeStatement(delegate);
         Object result;
         try {
             result = forward(method, arguments);
         } catch (SQLException e) {
-            throw connection.failed(e, before);
+            throw interceptor.onFailure(e, before);
         } catch (RuntimeException | Error e) {
-            connection.rests();
+            interceptor.afterStatement();
             throw e;
         }
-        connection.left(before, hasWritten(result));
+        interceptor.onSuccess(before, hasWritten(result));
         return watched(result);
     }
 
@@ -129,14 +131,14 @@ final class WatchedStatement implements InvocationHandler {
                     if (!writes) {
                         return call(rows, method, arguments);
                     }
-                    connection.entering(null);
-                    DriverView.State before = connection.starts(delegate);
+                    interceptor.beforeOperation(null);
+                    DriverView.State before = interceptor.beforeStatement(delegate);
                     try {
                         return call(rows, method, arguments);
                     } catch (SQLException e) {
-                        throw connection.failed(e, before);
+                        throw interceptor.onFailure(e, before);
                     } finally {
-                        connection.rests();
+                        interceptor.afterStatement();
                     }
                 });
     }
