@@ -13,7 +13,7 @@ import dev.concordat.participant.internal.cluster.RegisteredClusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.discovery.ServiceRegistry;
 import dev.concordat.participant.internal.recovery.ClusterRecovery;
-import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.internal.web.BranchContextFilter;
 import dev.concordat.participant.internal.web.Holders;
 import dev.concordat.participant.internal.web.Withdrawal;
@@ -212,7 +212,7 @@ class SeveralClustersTest {
 
     /** Returns the recovery of one expired branch of each cluster, whose branch id is the cluster's id. */
     private static ClusterRecovery recovery(ApplicationContext context, String... clusters) {
-        OrderHandler resource = mock();
+        ResourceRouter resource = mock();
         when(resource.inDoubt())
                 .thenReturn(Stream.of(clusters)
                         .map(id -> new PreparedBranch(new BranchKey(ID, new BranchId(id), id), LIMIT, Duration.ZERO))

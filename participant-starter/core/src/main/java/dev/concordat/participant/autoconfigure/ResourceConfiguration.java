@@ -11,8 +11,6 @@ import dev.concordat.participant.internal.recovery.CoordinatorContact;
 import dev.concordat.participant.internal.resource.BranchResourceAdapter;
 import dev.concordat.participant.internal.resource.BranchResourceView;
 import dev.concordat.participant.internal.resource.DefaultResource;
-import dev.concordat.participant.internal.resource.OrderHandler;
-import dev.concordat.participant.internal.resource.OrderHandlerResource;
 import dev.concordat.participant.internal.resource.PhaseTwo;
 import dev.concordat.participant.internal.resource.ResourceProperties;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
@@ -48,12 +46,12 @@ class ResourceConfiguration {
             ObjectProvider<BranchResource> own,
             ObjectProvider<Clusters> clusters,
             ResourceProperties properties) {
-        DefaultResource databases = Optional.<OrderHandler>ofNullable(jdbc.getIfAvailable())
+        DefaultResource databases = Optional.ofNullable(jdbc.getIfAvailable())
+                .map(Databases::resource)
                 .or(() -> own.stream()
                         .filter(bean -> !(bean instanceof BranchResourceView))
                         .findFirst()
                         .map(BranchResourceAdapter::new))
-                .map(OrderHandlerResource::new)
                 .orElse(null);
         return new ResourceRegistry(
                 databases,

@@ -12,9 +12,9 @@ import static org.mockito.Mockito.when;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.OwningCluster;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchCall;
 import dev.concordat.protocol.BranchId;
@@ -36,7 +36,7 @@ class OrderExecutorTest {
     private static final BranchKey KEY =
             new BranchKey(TransactionId.parse("01M7Z7XPR86ETKJ6S7PJAK3ES7"), new BranchId("1"));
 
-    private final OrderHandler resource = mock();
+    private final ResourceRouter resource = mock();
     private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, BOUND);
     private final OrderExecutor executor =
             new OrderExecutor(phaseTwo, OwningCluster.STANDARD, "i-1", ObservationRegistry.NOOP);

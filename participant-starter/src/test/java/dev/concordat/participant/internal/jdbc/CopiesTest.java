@@ -7,6 +7,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -20,7 +21,9 @@ class CopiesTest extends TwoDatabases {
     private static final String ORIGIN_TAG = new DatabaseIdentity("server", 1).tag();
 
     private Object send(Order order, BranchKey key) {
-        return databases.carryOut(order, key).result();
+        return ResourceRouter.forSingleResource(databases.resource())
+                .carryOut(order, key)
+                .result();
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.FenceKind;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
@@ -36,22 +35,22 @@ class DatabaseOrdersTest extends TwoDatabases {
         BranchKey named = key("1." + new DatabaseIdentity("server", 2).tag());
         orders.sent().clear();
 
-        assertThat(databases.carryOut(Order.COMMIT, named).result()).isEqualTo(CommitResult.DONE);
+        assertThat(databases.resource().commit(named).result()).isEqualTo(CommitResult.DONE);
 
         assertThat(orders.sent()).isEmpty();
-        assertThat(databases.lane(named)).isEqualTo("stock");
-        assertThat(databases.lane(key("1"))).isEqualTo("several");
+        assertThat(databases.resource().lane(named)).isEqualTo("stock");
+        assertThat(databases.resource().lane(key("1"))).isEqualTo("several");
     }
 
     @Test
     void untaggedBranchIsSearchedInAllDatabases() throws SQLException {
         add("orders", orders);
         add("stock", stock);
-        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.HAZARD);
+        assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.HAZARD);
 
         hasCommitted(stock);
 
-        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.DONE);
+        assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.DONE);
     }
 
     @Test
@@ -60,8 +59,8 @@ class DatabaseOrdersTest extends TwoDatabases {
         add("stock", stock);
         stock.fails(WHO, "08006");
 
-        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.RETRY);
-        assertThat(databases.inDoubt()).isEmpty();
+        assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(databases.resource().inDoubt()).isEmpty();
     }
 
     private static void hasPrepared(ScriptedDatabase server, String role, BranchKey key) {
@@ -83,7 +82,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         hasPrepared(orders, "reports", key("1"));
         hasPrepared(reports, "reports", key("1"));
 
-        databases.carryOut(Order.COMMIT, key("1"));
+        databases.resource().commit(key("1"));
 
         assertThat(hasSent(reports, "commit prepared")).isTrue();
         assertThat(hasSent(orders, "commit prepared")).isFalse();
@@ -97,7 +96,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         hasPrepared(reports, "reports", key("1"));
         orders.fails(WHO, "08006");
 
-        databases.carryOut(Order.COMMIT, key("1"));
+        databases.resource().commit(key("1"));
 
         assertThat(hasSent(reports, "commit prepared")).isTrue();
     }
@@ -109,7 +108,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         orders.says("insert into", 1);
         stock.fails(WHO, "08006");
 
-        assertThat(databases.carryOut(Order.ABORT, key("1")).result()).isEqualTo(AbortResult.RETRY);
+        assertThat(databases.resource().rollback(key("1")).result()).isEqualTo(AbortResult.RETRY);
 
         assertThat(hasSent(orders, "insert into")).isTrue();
     }
@@ -120,17 +119,17 @@ class DatabaseOrdersTest extends TwoDatabases {
         add("stock", stock);
         stock.fails(WHO, "08006");
 
-        assertThatThrownBy(() -> databases.carryOut(Order.PREPARE, key("1"))).hasMessageContaining("unreachable");
+        assertThatThrownBy(() -> databases.resource().vote(key("1"))).hasMessageContaining("unreachable");
     }
 
     @Test
     void withdrawalGoesToTheDatabaseThatPreparedTheBranch() throws SQLException {
         add("orders", orders);
         ParticipatingDatabase second = add("stock", stock);
-        assertThatThrownBy(() -> databases.withdraw(key("1"))).hasMessageContaining("is no longer known");
+        assertThatThrownBy(() -> databases.resource().withdraw(key("1"))).hasMessageContaining("is no longer known");
         second.resource().branches().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
 
-        databases.withdraw(key("1"));
+        databases.resource().withdraw(key("1"));
 
         assertThat(hasSent(stock, "rollback prepared")).isTrue();
         assertThat(hasSent(orders, "rollback prepared")).isFalse();
@@ -142,7 +141,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         hasPrepared(orders, "app", key("1"));
         orders.once();
 
-        databases.withdraw(key("1"));
+        databases.resource().withdraw(key("1"));
 
         assertThat(hasSent(orders, "rollback prepared")).isTrue();
     }
@@ -154,7 +153,7 @@ class DatabaseOrdersTest extends TwoDatabases {
         second.resource().branches().remember(new Gid(Bench.OWNER, key("1"), Duration.ZERO));
         orders.sent().clear();
 
-        databases.carryOut(Order.COMMIT, key("1"));
+        databases.resource().commit(key("1"));
 
         assertThat(hasSent(stock, "commit prepared")).isTrue();
         assertThat(orders.sent()).isEmpty();
@@ -169,21 +168,21 @@ class DatabaseOrdersTest extends TwoDatabases {
         add("orders", orders);
         add("stock", stock);
         stock.fails(WHO, "08006");
-        databases.inDoubt();
-        databases.carryOut(Order.COMMIT, key("1"));
-        databases.carryOut(Order.ABORT, key("1"));
+        databases.resource().inDoubt();
+        databases.resource().commit(key("1"));
+        databases.resource().rollback(key("1"));
         assertThat(count(output, "A database is unreachable, dataSource=stock")).isOne();
 
         stock.leadsTo(2, "app", false);
-        databases.carryOut(Order.COMMIT, key("1"));
+        databases.resource().commit(key("1"));
         stock.fails(WHO, "08006");
-        databases.carryOut(Order.COMMIT, key("1"));
+        databases.resource().commit(key("1"));
         assertThat(count(output, "A database is unreachable, dataSource=stock")).isEqualTo(2);
 
         stock.leadsTo(2, "app", false);
-        databases.inDoubt();
+        databases.resource().inDoubt();
         stock.fails(WHO, "08006");
-        databases.inDoubt();
+        databases.resource().inDoubt();
         assertThat(count(output, "A database is unreachable, dataSource=stock")).isEqualTo(3);
     }
 
@@ -194,22 +193,23 @@ class DatabaseOrdersTest extends TwoDatabases {
         orders.answers("select kind", "kind", new Object[] {"tombstone"});
         stock.answers("select kind", "kind", new Object[] {"tombstone"});
 
-        assertThat(databases.carryOut(Order.ABORT, key("1")).result()).isEqualTo(AbortResult.DONE);
+        assertThat(databases.resource().rollback(key("1")).result()).isEqualTo(AbortResult.DONE);
     }
 
     @Test
     void commitWaitsForADataSourceThatIsNotCreatedYet() throws SQLException {
         add("orders", orders);
         databases.expect("tenant");
-        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.RETRY);
+        assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.RETRY);
         assertThat(databases
-                        .carryOut(Order.COMMIT, key("1." + new DatabaseIdentity("server", 1).tag()))
+                        .resource()
+                        .commit(key("1." + new DatabaseIdentity("server", 1).tag()))
                         .result())
                 .as("its name says that it is here")
                 .isEqualTo(CommitResult.HAZARD);
 
         databases.isMade("tenant");
 
-        assertThat(databases.carryOut(Order.COMMIT, key("1")).result()).isEqualTo(CommitResult.HAZARD);
+        assertThat(databases.resource().commit(key("1")).result()).isEqualTo(CommitResult.HAZARD);
     }
 }

@@ -77,7 +77,7 @@ class DatabasesTest extends TwoDatabases {
         add("orders", orders);
         orders.fails(WHO, "08006");
 
-        assertThatThrownBy(databases::inDoubt).isInstanceOf(RuntimeException.class);
+        assertThatThrownBy(databases.resource()::inDoubt).isInstanceOf(RuntimeException.class);
     }
 
     @Test
@@ -105,7 +105,9 @@ class DatabasesTest extends TwoDatabases {
             new Gid(Bench.OWNER, key("2"), Duration.ZERO).format(), "app", "app", true, true, 6_000L
         });
 
-        assertThat(databases.inDoubt()).extracting(PreparedBranch::branch).containsExactly(key("2"), key("1"));
+        assertThat(databases.resource().inDoubt())
+                .extracting(PreparedBranch::branch)
+                .containsExactly(key("2"), key("1"));
     }
 
     @Test

@@ -248,7 +248,7 @@ class EnlistingConversationTest {
         update(connection);
         connection.commit();
 
-        bench.databases.disown(bench.held.waiting().get(0).branch());
+        bench.databases.resource().disown(bench.held.waiting().get(0).branch());
 
         assertThat(bench.held.holds(ID)).isFalse();
     }

@@ -5,7 +5,7 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.RunningNotes;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.BranchId;
@@ -93,8 +93,8 @@ public final class PooledService implements AutoCloseable {
                 .toList();
     }
 
-    public OrderHandler resource() {
-        return context.getBean(Databases.class);
+    public ResourceRouter resource() {
+        return ResourceRouter.forSingleResource(context.getBean(Databases.class).resource());
     }
 
     public Object send(Order order, BranchKey key) {

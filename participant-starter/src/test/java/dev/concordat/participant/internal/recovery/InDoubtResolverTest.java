@@ -7,9 +7,9 @@ import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.CoordinatorSettings;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.participant.testapp.StubCoordinator.Answer;
@@ -36,10 +36,10 @@ class InDoubtResolverTest {
 
     private final StubCoordinator coordinator = new StubCoordinator();
     private final Prepared resource = new Prepared();
-    private final PhaseTwo phaseTwo = new PhaseTwo(resource, 1, Duration.ofSeconds(20));
+    private final PhaseTwo phaseTwo = new PhaseTwo(resource.router(), 1, Duration.ofSeconds(20));
     private final InDoubtResolver resolver = new InDoubtResolver(
             new ParticipantName("bank"),
-            resource,
+            resource.router(),
             Clusters.of(new CoordinatorClient(new CoordinatorSettings(
                             List.of(URI.create(coordinator.url())),
                             null,
@@ -56,7 +56,7 @@ class InDoubtResolverTest {
         coordinator.close();
     }
 
-    private static final class Prepared implements OrderHandler {
+    private static final class Prepared implements StubResource {
         private final List<PreparedBranch> branches = new ArrayList<>();
         private final List<String> done = new ArrayList<>();
 
@@ -65,7 +65,7 @@ class InDoubtResolverTest {
         }
 
         @Override
-        public OrderResult carryOut(Order order, BranchKey branch) {
+        public OrderResult execute(Order order, BranchKey branch) {
             done.add(order + " " + branch.branch());
             return new OrderResult(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE, null);
         }

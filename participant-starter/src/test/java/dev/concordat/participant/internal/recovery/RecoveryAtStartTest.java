@@ -16,9 +16,10 @@ import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.jdbc.postgresql.PostgresDialect;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.participant.testapp.ScriptedDatabase;
 import dev.concordat.protocol.BranchId;
@@ -45,9 +46,9 @@ class RecoveryAtStartTest {
     private final AtomicInteger asked = new AtomicInteger();
     private volatile Runnable inquiry = asked::incrementAndGet;
 
-    private final OrderHandler resource = new OrderHandler() {
+    private final ResourceRouter resource = new StubResource() {
         @Override
-        public OrderResult carryOut(Order order, BranchKey branch) {
+        public OrderResult execute(Order order, BranchKey branch) {
             throw new IllegalStateException("nobody orders anything here");
         }
 
@@ -55,7 +56,7 @@ class RecoveryAtStartTest {
         public List<PreparedBranch> inDoubt() {
             return List.copyOf(prepared);
         }
-    };
+    }.router();
 
     private RecoveryAtStart recovery = recovery(Duration.ofSeconds(30));
 
@@ -162,9 +163,9 @@ class RecoveryAtStartTest {
     @Test
     void unreachableDatabaseDoesNotFailStartup() {
         RecoveryAtStart unreachable = new RecoveryAtStart(
-                new OrderHandler() {
+                new StubResource() {
                     @Override
-                    public OrderResult carryOut(Order order, BranchKey branch) {
+                    public OrderResult execute(Order order, BranchKey branch) {
                         throw new IllegalStateException();
                     }
 
@@ -172,7 +173,7 @@ class RecoveryAtStartTest {
                     public List<PreparedBranch> inDoubt() {
                         throw new QueryTimeoutException("away");
                     }
-                },
+                }.router(),
                 asked::incrementAndGet,
                 List::of,
                 new PhaseTwo(resource, 1, Duration.ofSeconds(1)),

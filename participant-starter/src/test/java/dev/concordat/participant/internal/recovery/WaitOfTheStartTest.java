@@ -8,9 +8,10 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
@@ -43,9 +44,9 @@ class WaitOfTheStartTest {
     private volatile int endsAfter = Integer.MAX_VALUE;
     private RecoveryAtStart coming = comingBack(Duration.ZERO);
 
-    private final OrderHandler resource = new OrderHandler() {
+    private final ResourceRouter resource = new StubResource() {
         @Override
-        public OrderResult carryOut(Order order, BranchKey branch) {
+        public OrderResult execute(Order order, BranchKey branch) {
             throw new IllegalStateException("nobody orders anything here");
         }
 
@@ -56,7 +57,7 @@ class WaitOfTheStartTest {
             }
             return List.copyOf(prepared);
         }
-    };
+    }.router();
 
     WaitOfTheStartTest() {
         log.start();
@@ -76,9 +77,9 @@ class WaitOfTheStartTest {
 
     private RecoveryAtStart comingBack(Duration longest) {
         return new RecoveryAtStart(
-                new OrderHandler() {
+                new StubResource() {
                     @Override
-                    public OrderResult carryOut(Order order, BranchKey branch) {
+                    public OrderResult execute(Order order, BranchKey branch) {
                         return resource.carryOut(order, branch);
                     }
 
@@ -86,7 +87,7 @@ class WaitOfTheStartTest {
                     public List<PreparedBranch> inDoubt() {
                         return resource.inDoubt();
                     }
-                },
+                }.router(),
                 () -> {},
                 () -> prepared.stream()
                         .map(branch -> new BlockingBranch(branch.branch(), Instant.EPOCH, List.of("account")))

@@ -44,9 +44,9 @@ class PhaseTwoEdgesTest {
 
     private PhaseTwo phaseTwo(Duration patience, Function<BranchKey, OrderResult> work) {
         return new PhaseTwo(
-                new OrderHandler() {
+                new StubResource() {
                     @Override
-                    public OrderResult carryOut(Order order, BranchKey branch) {
+                    public OrderResult execute(Order order, BranchKey branch) {
                         done.add(order + " " + branch.branch() + " "
                                 + Thread.currentThread().isDaemon());
                         return work.apply(branch);
@@ -61,7 +61,7 @@ class PhaseTwoEdgesTest {
                     public List<PreparedBranch> inDoubt() {
                         return List.of();
                     }
-                },
+                }.router(),
                 1,
                 patience);
     }

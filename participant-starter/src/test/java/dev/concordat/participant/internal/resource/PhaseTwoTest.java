@@ -29,9 +29,9 @@ class PhaseTwoTest {
     private final CyclicBarrier bothAreThere = new CyclicBarrier(2);
 
     /** A resource in which one database does not respond. */
-    private final OrderHandler resource = new OrderHandler() {
+    private final ResourceRouter resource = new StubResource() {
         @Override
-        public OrderResult carryOut(Order order, BranchKey branch) {
+        public OrderResult execute(Order order, BranchKey branch) {
             if (lane(branch).equals("dstuck")) {
                 try {
                     release.await();
@@ -57,7 +57,7 @@ class PhaseTwoTest {
         public List<PreparedBranch> inDoubt() {
             return List.of();
         }
-    };
+    }.router();
 
     @Test
     void unresponsiveDatabaseBlocksNoOrderOfAnother() {

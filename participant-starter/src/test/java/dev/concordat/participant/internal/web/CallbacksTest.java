@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.ClusterLookup;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.Limits;
@@ -31,9 +31,9 @@ class CallbacksTest {
 
     private final List<String> done = new CopyOnWriteArrayList<>();
     private final PhaseTwo phaseTwo = new PhaseTwo(
-            new OrderHandler() {
+            new StubResource() {
                 @Override
-                public OrderResult carryOut(Order order, BranchKey branch) {
+                public OrderResult execute(Order order, BranchKey branch) {
                     done.add(order + " " + branch.branch());
                     return new OrderResult(CommitResult.RETRY, "busy");
                 }
@@ -47,7 +47,7 @@ class CallbacksTest {
                 public List<PreparedBranch> inDoubt() {
                     return List.of();
                 }
-            },
+            }.router(),
             1,
             Duration.ofSeconds(20));
     private final Callbacks callbacks =

@@ -6,9 +6,9 @@ import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.StubResource;
 import dev.concordat.participant.spi.PreparedBranch;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.BranchesHeader;
@@ -124,7 +124,7 @@ class WebFuzzTest {
     @Test
     void anyCallbackIsExecutedOrRefused() {
         List<BranchKey> ordered = new ArrayList<>();
-        try (PhaseTwo phaseTwo = new PhaseTwo(new Recording(ordered), 1, Duration.ofMinutes(1))) {
+        try (PhaseTwo phaseTwo = new PhaseTwo(new Recording(ordered).router(), 1, Duration.ofMinutes(1))) {
             Callbacks controller = new Callbacks("c", null, phaseTwo);
             fuzz(BODY, 20_000, (body, random) -> {
                 ordered.clear();
@@ -199,21 +199,16 @@ class WebFuzzTest {
     }
 
     /** A resource that executes every order immediately. */
-    private record Recording(List<BranchKey> ordered) implements OrderHandler {
+    private record Recording(List<BranchKey> ordered) implements StubResource {
 
         @Override
-        public OrderResult carryOut(Order order, BranchKey branch) {
+        public OrderResult execute(Order order, BranchKey branch) {
             ordered.add(branch);
             return switch (order) {
                 case PREPARE -> new OrderResult(Vote.READ_ONLY, null);
                 case COMMIT -> new OrderResult(CommitResult.DONE, null);
                 case ABORT -> new OrderResult(AbortResult.DONE, null);
             };
-        }
-
-        @Override
-        public OrderResult withdraw(BranchKey branch) {
-            return carryOut(Order.ABORT, branch);
         }
 
         @Override

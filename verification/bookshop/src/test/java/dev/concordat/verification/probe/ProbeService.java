@@ -2,12 +2,15 @@ package dev.concordat.verification.probe;
 
 import dev.concordat.participant.autoconfigure.ConcordatProperties;
 import dev.concordat.participant.internal.resource.PhaseTwo;
-import dev.concordat.participant.internal.resource.ResourceRouter;
+import dev.concordat.participant.internal.resource.ResourceRegistry;
+import dev.concordat.participant.spi.OutcomeListener;
 import java.util.List;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
@@ -53,9 +56,16 @@ class ProbeService {
     }
 
     @Bean
-    static PhaseTwo phaseTwo(ResourceRouter resource, Line desk, ConcordatProperties properties) {
+    static PhaseTwo phaseTwo(
+            ResourceRegistry resources,
+            ObjectProvider<OutcomeListener> listeners,
+            Line desk,
+            ConcordatProperties properties) {
         return new PhaseTwo(
-                new PhaseTwoMoments(resource, desk),
+                new PhaseTwoMoments(
+                        resources,
+                        SingletonSupplier.of(() -> listeners.orderedStream().toList())::obtain,
+                        desk),
                 properties.phaseTwo().poolSize(),
                 properties.phaseTwo().patience());
     }

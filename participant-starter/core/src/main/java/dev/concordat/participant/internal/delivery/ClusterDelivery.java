@@ -12,8 +12,8 @@ import dev.concordat.participant.internal.delivery.Delivery.Status;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.InDoubtResolver;
 import dev.concordat.participant.internal.recovery.Lease;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
 import java.util.List;
@@ -55,7 +55,7 @@ final class ClusterDelivery {
             Settings settings,
             Lease lease,
             Cluster cluster,
-            OrderHandler resource,
+            ResourceRouter resource,
             PhaseTwo phaseTwo,
             ObservationRegistry observations) {
         this.settings = settings;

@@ -5,8 +5,8 @@ import dev.concordat.participant.internal.branch.OwningCluster;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.recovery.Lease;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.ParticipantName;
 import io.micrometer.observation.ObservationRegistry;
 import java.time.Duration;
@@ -54,7 +54,7 @@ public final class Delivery {
             Settings settings,
             Clusters clusters,
             Function<Cluster, Lease> leases,
-            OrderHandler resource,
+            ResourceRouter resource,
             PhaseTwo phaseTwo,
             ObservationRegistry observations) {
         this.settings = settings;

@@ -1,17 +1,9 @@
 package dev.concordat.participant.internal.jdbc;
 
-import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
-import dev.concordat.participant.internal.branch.OrderRouting;
 import dev.concordat.participant.internal.jdbc.dialect.ConnectionMetadata;
-import dev.concordat.participant.internal.jdbc.dialect.DatabaseIdentity;
-import dev.concordat.participant.internal.resource.OrderHandler;
-import dev.concordat.participant.internal.resource.OrderResult;
-import dev.concordat.participant.spi.PreparedBranch;
-import dev.concordat.protocol.CommitResult;
+import dev.concordat.participant.internal.resource.DefaultResource;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -20,20 +12,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Registry of the service's participating databases, which routes each order to the right one. An order goes to the
- * database whose tag ends the branch id. If the id has no tag (the service had one database, or a caller chose the id),
- * {@link OrderRouting} finds the database that has the branch. Thread-safe.
- */
-public final class Databases implements OrderHandler {
+/** Registry of the service's participating databases, which finds the one that a connection has reached. Thread-safe. */
+public final class Databases {
 
     private static final int VALIDATION_SECONDS = 5;
-    private static final String SEVERAL = "several";
 
     private final ConnectionMetadataCache introductions;
     private final List<ParticipatingDatabase> all = new CopyOnWriteArrayList<>();
     private final Copies copies = new Copies(all);
     private final Set<String> unseen = ConcurrentHashMap.newKeySet();
+    private final DefaultResource resource = new DatabaseRouter(all, copies, () -> !unseen.isEmpty());
     private volatile Runnable renewal = () -> {};
 
     /** The database in which phase two finishes a connection's local transaction, or the reason why there is none. */
@@ -184,7 +172,7 @@ public final class Databases implements OrderHandler {
         return all.size() > 1 && marks(all()).stream().distinct().count() > 1;
     }
 
-    private static List<Object> marks(List<ParticipatingDatabase> databases) {
+    static List<Object> marks(List<ParticipatingDatabase> databases) {
         return databases.stream().map(Databases::mark).toList();
     }
 
@@ -229,113 +217,8 @@ public final class Databases implements OrderHandler {
                 + " writes";
     }
 
-    /** Gives each database its own lane, so that an order whose database is known does not wait for other databases. */
-    @Override
-    public String lane(BranchKey key) {
-        List<ParticipatingDatabase> candidates = candidates(key);
-        return candidates.size() == 1 ? candidates.get(0).source() : SEVERAL;
-    }
-
-    private List<ParticipatingDatabase> candidates(BranchKey key) {
-        List<ParticipatingDatabase> named = named(key);
-        return named.isEmpty() ? all() : named;
-    }
-
-    private List<ParticipatingDatabase> named(BranchKey key) {
-        String tag = tagOf(key);
-        return tag == null ? List.of() : copies.tagged(tag);
-    }
-
-    private static @Nullable String tagOf(BranchKey key) {
-        String name = key.branch().value();
-        String last = name.substring(name.lastIndexOf('.') + 1);
-        return DatabaseIdentity.mayBeTag(last) ? last : null;
-    }
-
-    @Override
-    public OrderResult carryOut(Order order, BranchKey key) {
-        List<ParticipatingDatabase> candidates = candidates(key);
-        List<Object> before = marks(candidates);
-        OrderResult answer = carryOut(order, key, BranchSearch.onePerDatabase(candidates, key));
-        if (answer.result() != CommitResult.HAZARD) {
-            return answer;
-        }
-        // After a restart, two entries for one database look like clones until both have reconnected.
-        boolean regrouped = candidates.size() > 1 && !before.equals(marks(candidates));
-        return regrouped || copies.isAnyUnknown() || mayBeOnStandby(key)
-                ? new OrderResult(
-                        CommitResult.RETRY, "a database that may contain this branch is unreachable or a standby")
-                : answer;
-    }
-
-    /** An unknown tag may be that of a clone whose standby looks like a replica of the other clone. */
-    private boolean mayBeOnStandby(BranchKey key) {
-        return named(key).isEmpty()
-                && all.stream()
-                        .anyMatch(database -> database.isStandby() && (tagOf(key) != null || !isReplica(database)));
-    }
-
-    private OrderResult carryOut(Order order, BranchKey key, List<ParticipatingDatabase> candidates) {
-        boolean elsewhere = order != Order.ABORT && mayBeUnseen(key);
-        if (candidates.size() == 1 && !elsewhere) {
-            return candidates.get(0).resource().carryOut(order, key);
-        }
-        if (order != Order.ABORT) {
-            Optional<ParticipatingDatabase> prepared = candidates.stream()
-                    .filter(database -> database.resource().remembers(key))
-                    .findFirst();
-            if (prepared.isPresent()) {
-                return prepared.get().resource().carryOut(order, key);
-            }
-        }
-        return BranchSearch.carryOut(order, key, candidates, elsewhere);
-    }
-
-    /**
-     * Whether the branch may be in a database whose DataSource is not created yet. An abort proceeds without that
-     * database: a branch prepared there gets an inquiry as soon as it is found, and no coordinator has a commit for it.
-     */
-    private boolean mayBeUnseen(BranchKey key) {
-        return !unseen.isEmpty() && named(key).isEmpty();
-    }
-
-    @Override
-    public void disown(BranchKey key) {
-        all.forEach(database -> database.resource().disown(key));
-    }
-
-    @Override
-    public OrderResult withdraw(BranchKey key) {
-        List<ParticipatingDatabase> candidates = BranchSearch.onePerDatabase(candidates(key), key);
-        for (ParticipatingDatabase database : candidates) {
-            if (candidates.size() == 1 || database.resource().remembers(key)) {
-                return database.resource().withdraw(key);
-            }
-        }
-        throw new IllegalStateException("the database that prepared the branch is no longer known");
-    }
-
-    /** Lists the branches of all reachable databases. Those of an unreachable one are listed once it is back. */
-    @Override
-    public List<PreparedBranch> inDoubt() {
-        List<PreparedBranch> found = new ArrayList<>();
-        RuntimeException problem = null;
-        int heard = 0;
-        for (ParticipatingDatabase database : all()) {
-            try {
-                found.addAll(database.inDoubt());
-                database.isFound();
-                heard++;
-            } catch (RuntimeException e) {
-                problem = e;
-                BranchSearch.outOfReach(database, e);
-            }
-        }
-        if (problem != null && heard == 0) {
-            throw problem;
-        }
-        return found.stream()
-                .sorted(Comparator.comparing(PreparedBranch::age).reversed())
-                .toList();
+    /** Returns the databases as one resource. It is not a bean, so that applications inject only their own resources. */
+    public DefaultResource resource() {
+        return resource;
     }
 }

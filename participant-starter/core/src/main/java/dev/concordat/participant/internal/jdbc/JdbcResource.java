@@ -9,9 +9,12 @@ import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.dialect.BranchStore;
 import dev.concordat.participant.internal.jdbc.fence.FenceJournal;
 import dev.concordat.participant.internal.recovery.BlockingBranch;
-import dev.concordat.participant.internal.resource.OrderHandler;
+import dev.concordat.participant.internal.resource.DefaultResource;
 import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.PreparedBranch;
+import dev.concordat.participant.spi.RollbackOutcome;
+import dev.concordat.participant.spi.VoteOutcome;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
 import dev.concordat.protocol.TransactionId;
@@ -25,8 +28,8 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 
-/** The {@link OrderHandler} for the prepared transactions of one database. */
-public final class JdbcResource implements OrderHandler {
+/** Finishes the prepared transactions of one database. */
+public final class JdbcResource implements DefaultResource {
 
     private final PreparedBranches branches;
     private final DeferredCallbacks callbacks;
@@ -154,6 +157,21 @@ public final class JdbcResource implements OrderHandler {
     }
 
     @Override
+    public VoteOutcome vote(BranchKey key) {
+        return carryOut(Order.PREPARE, key).asVote();
+    }
+
+    @Override
+    public CommitOutcome commit(BranchKey key) {
+        return carryOut(Order.COMMIT, key).asCommit();
+    }
+
+    @Override
+    public RollbackOutcome rollback(BranchKey key) {
+        return carryOut(Order.ABORT, key).asRollback();
+    }
+
+    /** Executes an order, which may be duplicated, late or concurrent. An exception implies no outcome. */
     public OrderResult carryOut(Order order, BranchKey key) {
         if (order == Order.PREPARE) {
             Optional<OrderResult> vote = held.vote(key);
@@ -176,11 +194,12 @@ public final class JdbcResource implements OrderHandler {
     }
 
     @Override
-    public OrderResult withdraw(BranchKey key) {
+    public RollbackOutcome withdraw(BranchKey key) {
         return settle(
-                Order.ABORT,
-                key,
-                PhaseTwoPlan.withdrawal(branches.remembered().get(key).orElse(null)));
+                        Order.ABORT,
+                        key,
+                        PhaseTwoPlan.withdrawal(branches.remembered().get(key).orElse(null)))
+                .asRollback();
     }
 
     /** An unfinished branch stays cached, because the order may be retried, possibly on another instance. */

@@ -8,8 +8,8 @@ import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.client.LockClient;
 import dev.concordat.participant.internal.context.BranchScope;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.OrderResult;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.spi.CommitOutcome;
 import dev.concordat.participant.spi.ParticipantResource;
 import dev.concordat.participant.spi.PreparedBranch;
@@ -43,12 +43,12 @@ public final class LockGuards implements ParticipantResource {
     private static final Duration BUDGET = Duration.ofSeconds(2);
 
     private final Function<BranchKey, CoordinatorClient> coordinators;
-    private final OrderHandler orders;
+    private final ResourceRouter orders;
     private final ParticipantName participant;
 
     /** Creates the guards of a service; {@code coordinators} returns the client of a branch's cluster. */
     public LockGuards(
-            Function<BranchKey, CoordinatorClient> coordinators, OrderHandler orders, ParticipantName participant) {
+            Function<BranchKey, CoordinatorClient> coordinators, ResourceRouter orders, ParticipantName participant) {
         this.coordinators = coordinators;
         this.orders = orders;
         this.participant = participant;

@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.recovery;
 import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.cluster.Cluster;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.ParticipantName;
 import java.time.Duration;
 import java.util.HashMap;
@@ -27,7 +27,7 @@ public final class ClusterRecovery {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterRecovery.class);
 
     private final Clusters clusters;
-    private final OrderHandler resource;
+    private final ResourceRouter resource;
     private final Function<Cluster, InDoubtResolver> factory;
     private final Map<String, Lane> lanes = new HashMap<>();
     private final Duration grace;
@@ -39,7 +39,7 @@ public final class ClusterRecovery {
 
     /** Creates the recovery of branches that have waited at least {@code grace}. */
     public ClusterRecovery(
-            ParticipantName self, OrderHandler resource, Clusters clusters, PhaseTwo phaseTwo, Duration grace) {
+            ParticipantName self, ResourceRouter resource, Clusters clusters, PhaseTwo phaseTwo, Duration grace) {
         this.clusters = clusters;
         this.resource = resource;
         this.grace = grace;

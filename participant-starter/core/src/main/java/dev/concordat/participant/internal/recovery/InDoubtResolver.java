@@ -4,8 +4,8 @@ import dev.concordat.participant.internal.branch.RecoveryPlan;
 import dev.concordat.participant.internal.branch.RecoveryPlan.Step;
 import dev.concordat.participant.internal.branch.WaitingSince;
 import dev.concordat.participant.internal.cluster.Cluster;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.protocol.Limits;
 import dev.concordat.protocol.OutcomesResponse;
 import dev.concordat.protocol.ParticipantName;
@@ -26,7 +26,7 @@ public final class InDoubtResolver {
     private static final Duration BUDGET = Duration.ofSeconds(5);
 
     private final ParticipantName self;
-    private final OrderHandler resource;
+    private final ResourceRouter resource;
     private final Cluster cluster;
     private final PhaseTwo phaseTwo;
     private final RecoveryPlan.Bounds bounds;
@@ -39,7 +39,7 @@ public final class InDoubtResolver {
      * their order.
      */
     public InDoubtResolver(
-            ParticipantName self, OrderHandler resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
+            ParticipantName self, ResourceRouter resource, Cluster cluster, PhaseTwo phaseTwo, Duration grace) {
         this.self = self;
         this.resource = resource;
         this.cluster = cluster;
@@ -62,7 +62,7 @@ public final class InDoubtResolver {
         run(waiting(resource));
     }
 
-    static List<RecoveryPlan.Waiting> waiting(OrderHandler resource) {
+    static List<RecoveryPlan.Waiting> waiting(ResourceRouter resource) {
         return resource.inDoubt().stream()
                 .map(branch -> new RecoveryPlan.Waiting(branch.branch(), branch.age(), branch.timeout()))
                 .toList();

@@ -3,8 +3,8 @@ package dev.concordat.participant.internal.recovery;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.cluster.Clusters;
-import dev.concordat.participant.internal.resource.OrderHandler;
 import dev.concordat.participant.internal.resource.PhaseTwo;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.spi.PreparedBranch;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -30,7 +30,7 @@ public final class RecoveryAtStart implements AutoCloseable {
     private static final Duration SILENCE = Duration.ofMillis(500);
     private static final int THREADS = 1;
 
-    private final OrderHandler resource;
+    private final ResourceRouter resource;
     private final Runnable inquiry;
     private final Supplier<List<BlockingBranch>> blocking;
     private final Bounds bounds;
@@ -56,7 +56,7 @@ public final class RecoveryAtStart implements AutoCloseable {
      * Creates the recovery for the branches of {@code owner} in the database of {@code resource}.
      */
     public static RecoveryAtStart to(
-            OrderHandler resource,
+            ResourceRouter resource,
             Supplier<List<BlockingBranch>> blocking,
             Gid.Owner owner,
             Clusters clusters,
@@ -72,7 +72,7 @@ public final class RecoveryAtStart implements AutoCloseable {
     }
 
     RecoveryAtStart(
-            OrderHandler resource,
+            ResourceRouter resource,
             Runnable inquiry,
             Supplier<List<BlockingBranch>> blocking,
             PhaseTwo phaseTwo,

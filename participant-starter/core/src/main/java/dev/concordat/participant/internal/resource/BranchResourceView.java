@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /** Presents the starter's resources to applications that inject the deprecated interface. */
 @SuppressWarnings("deprecation")
-public record BranchResourceView(Supplier<OrderHandler> target) implements BranchResource {
+public record BranchResourceView(Supplier<ResourceRouter> target) implements BranchResource {
 
     @Override
     public BranchAnswer carryOut(Order order, BranchKey branch) {

@@ -36,7 +36,7 @@ public final class PhaseTwo implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PhaseTwo.class);
     private static final int MAX_WAITING = 4_096;
 
-    private final OrderHandler resource;
+    private final ResourceRouter resource;
     private final Duration patience;
     private final int size;
     private final ConcurrentMap<String, ThreadPoolExecutor> lanes = new ConcurrentHashMap<>();
@@ -45,7 +45,7 @@ public final class PhaseTwo implements AutoCloseable {
     /**
      * Creates an executor with {@code size} threads per lane of the resource, which returns within {@code patience}.
      */
-    public PhaseTwo(OrderHandler resource, int size, Duration patience) {
+    public PhaseTwo(ResourceRouter resource, int size, Duration patience) {
         this.resource = resource;
         this.size = size;
         this.patience = patience;

@@ -39,6 +39,18 @@ public final class ResourceRegistry {
         this.beans = beans;
     }
 
+    /** Creates a registry in which every branch id refers to one resource. */
+    static ResourceRegistry forSingleResource(DefaultResource resource) {
+        StoredKeys unused = new StoredKeys(
+                () -> {
+                    throw new IllegalStateException("A default resource stores no keys");
+                },
+                false);
+        ResourceRegistry registry = new ResourceRegistry(resource, List::of, unused);
+        registry.setFallback(name -> Optional.of(resource));
+        return registry;
+    }
+
     /** Adds the resource beans. */
     public void discover() {
         beans.get().forEach(this::add);

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * restart. An order for a resource that this instance lacks is retried, because another instance or version may have it.
  * Thread-safe.
  */
-public final class ResourceRouter implements OrderHandler {
+public class ResourceRouter {
 
     private static final Logger LOG = LoggerFactory.getLogger(ResourceRouter.class);
 
@@ -41,8 +41,21 @@ public final class ResourceRouter implements OrderHandler {
         this.listeners = listeners;
     }
 
-    @Override
+    /** Creates a router without listeners that sends every order to one resource, whatever the branch id names. */
+    public static ResourceRouter forSingleResource(DefaultResource resource) {
+        return new ResourceRouter(ResourceRegistry.forSingleResource(resource), List::of);
+    }
+
+    /**
+     * Executes an order, and converts the resource's outcome to the result that is sent to the coordinator.
+     *
+     * @throws RuntimeException if the resource is unreachable, which implies no outcome
+     */
     public OrderResult carryOut(Order order, BranchKey branch) {
+        return route(order, branch);
+    }
+
+    private OrderResult route(Order order, BranchKey branch) {
         ParticipantResource resource = resources.of(branch).orElse(null);
         if (resource == null) {
             return missing(order, branch);
@@ -97,7 +110,7 @@ public final class ResourceRouter implements OrderHandler {
         }
     }
 
-    @Override
+    /** See {@link LanedResource#lane}. */
     public String lane(BranchKey branch) {
         return resources
                 .of(branch)
@@ -106,20 +119,19 @@ public final class ResourceRouter implements OrderHandler {
                 .orElse("");
     }
 
-    @Override
+    /** See {@link DefaultResource#withdraw}. Other resources roll the branch back. */
     public OrderResult withdraw(BranchKey branch) {
         return ResourceTag.nameIn(branch.branch()).isPresent()
-                ? carryOut(Order.ABORT, branch)
+                ? route(Order.ABORT, branch)
                 : rolledBack(branch, resources.defaultResource().withdraw(branch));
     }
 
-    @Override
+    /** See {@link DefaultResource#disown}. */
     public void disown(BranchKey branch) {
         resources.defaultResource().disown(branch);
     }
 
     /** Lists the branches of all reachable resources, and fails only if none is reachable. */
-    @Override
     public List<PreparedBranch> inDoubt() {
         List<ParticipantResource> all = resources.all();
         List<PreparedBranch> found = new ArrayList<>();

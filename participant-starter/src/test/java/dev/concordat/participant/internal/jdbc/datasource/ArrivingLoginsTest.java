@@ -9,7 +9,6 @@ import ch.qos.logback.classic.Logger;
 import com.zaxxer.hikari.HikariDataSource;
 import com.zaxxer.hikari.util.Credentials;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.branch.Gid;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
 import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
@@ -105,7 +104,7 @@ class ArrivingLoginsTest {
         arrivals.arrive("orders", pool, DataSourceRole.TAKES_PART);
 
         BranchKey unknown = new BranchKey(TransactionId.of(0, new byte[10]), new BranchId("1"));
-        assertThat(databases.carryOut(Order.COMMIT, unknown).result()).isEqualTo(CommitResult.HAZARD);
+        assertThat(databases.resource().commit(unknown).result()).isEqualTo(CommitResult.HAZARD);
     }
 
     @Test

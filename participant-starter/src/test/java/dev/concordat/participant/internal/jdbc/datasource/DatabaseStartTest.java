@@ -40,6 +40,7 @@ class DatabaseStartTest {
     DatabaseStartTest() {
         when(database.phaseTwo()).thenReturn(server);
         when(database.resource()).thenReturn(resource);
+        when(resource.name()).thenReturn("jdbc");
         when(resource.inDoubt()).thenReturn(List.of());
         when(resource.blocking())
                 .thenAnswer(call -> new PostgresDialect().branches(server).blocking(OWNER));

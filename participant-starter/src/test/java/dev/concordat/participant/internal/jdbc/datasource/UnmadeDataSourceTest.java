@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.ConnectionMetadataCache;
 import dev.concordat.participant.internal.jdbc.Databases;
 import dev.concordat.participant.internal.jdbc.SlotGate;
@@ -52,19 +51,19 @@ class UnmadeDataSourceTest {
 
     @Test
     void commitIsRetriedUntilTheDatabaseCanBeChecked() {
-        assertThat(databases.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.RETRY);
-        assertThatThrownBy(() -> databases.carryOut(Order.PREPARE, KEY)).isInstanceOf(IllegalStateException.class);
+        assertThat(databases.resource().commit(KEY).result()).isEqualTo(CommitResult.RETRY);
+        assertThatThrownBy(() -> databases.resource().vote(KEY)).isInstanceOf(IllegalStateException.class);
         arrivals.arrive("tenant", new DriverManagerDataSource(), DataSourceRole.ENLISTED_BELOW);
-        assertThat(databases.carryOut(Order.COMMIT, KEY).result())
+        assertThat(databases.resource().commit(KEY).result())
                 .as("a proxy is no database")
                 .isEqualTo(CommitResult.RETRY);
 
         arrivals.arrive("tenant", new DriverManagerDataSource(), DataSourceRole.EXCLUDED);
-        assertThat(databases.carryOut(Order.COMMIT, KEY).result()).isEqualTo(CommitResult.HAZARD);
+        assertThat(databases.resource().commit(KEY).result()).isEqualTo(CommitResult.HAZARD);
     }
 
     @Test
     void abortDoesNotWaitForTheDatabase() {
-        assertThat(databases.carryOut(Order.ABORT, KEY).result()).isEqualTo(AbortResult.DONE);
+        assertThat(databases.resource().rollback(KEY).result()).isEqualTo(AbortResult.DONE);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.participant.branch.Order;
 import dev.concordat.participant.internal.jdbc.Databases;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import dev.concordat.participant.testapp.StubCoordinator;
 import dev.concordat.protocol.AbortResult;
 import dev.concordat.protocol.CommitResult;
@@ -85,9 +86,11 @@ final class MySqlService implements AutoCloseable {
     }
 
     void send(Order order, List<BranchKey> branches) {
-        branches.forEach(
-                branch -> assertThat(databases().carryOut(order, branch).result())
-                        .isEqualTo(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE));
+        branches.forEach(branch -> assertThat(
+                        ResourceRouter.forSingleResource(databases().resource())
+                                .carryOut(order, branch)
+                                .result())
+                .isEqualTo(order == Order.COMMIT ? CommitResult.DONE : AbortResult.DONE));
     }
 
     @Override

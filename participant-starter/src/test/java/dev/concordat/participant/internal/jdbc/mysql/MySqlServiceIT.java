@@ -116,7 +116,7 @@ class MySqlServiceIT {
 
         try (MySqlService restarted = new MySqlService(coordinator, all)) {
             restarted.send(Order.COMMIT, kept);
-            assertThat(restarted.databases().inDoubt()).isEmpty();
+            assertThat(restarted.databases().resource().inDoubt()).isEmpty();
         }
 
         assertThat(List.of(texts(postgres, "note"), texts(letters, "Letter"), texts(notes, "note")))

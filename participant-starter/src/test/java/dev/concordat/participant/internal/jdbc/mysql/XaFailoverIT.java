@@ -120,7 +120,7 @@ class XaFailoverIT {
         servers.replica.restartWith("--innodb-read-only", "--skip-log-bin");
 
         try (MySqlService reader = new MySqlService(coordinator, Map.of("orders", servers.onReplica(database)))) {
-            assertThat(reader.databases().carryOut(Order.COMMIT, lost).result()).isEqualTo(CommitResult.RETRY);
+            assertThat(reader.databases().resource().commit(lost).result()).isEqualTo(CommitResult.RETRY);
             assertThatThrownBy(() -> XaBench.call(
                             newKey("1"),
                             PrepareMode.ON_RETURN,

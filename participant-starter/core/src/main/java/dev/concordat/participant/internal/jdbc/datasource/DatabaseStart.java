@@ -10,6 +10,7 @@ import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.recovery.Diagnosis;
 import dev.concordat.participant.internal.recovery.RecoveryAtStart;
 import dev.concordat.participant.internal.recovery.UnfitDatabaseException;
+import dev.concordat.participant.internal.resource.ResourceRouter;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +70,7 @@ public final class DatabaseStart implements SmartLifecycle, DisposableBean {
 
         Settings recovery = settings.get();
         RecoveryAtStart one = RecoveryAtStart.to(
-                database.resource(),
+                ResourceRouter.forSingleResource(database.resource()),
                 database.resource()::blocking,
                 owner,
                 clusters.get(),
