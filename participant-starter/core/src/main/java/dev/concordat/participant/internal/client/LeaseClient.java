@@ -1,0 +1,95 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.DecisionAnswer;
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.LeaseRequest;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.ProblemType;
+import dev.concordat.protocol.internal.json.Json;
+import dev.concordat.protocol.internal.json.JsonValue;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.format.DateTimeParseException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Registers and deregisters a participant's instances. */
+final class LeaseClient {
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseClient.class);
+    private static final int OK = 200;
+
+    private final Json json = Json.wire();
+    private final CoordinatorTransport transport;
+
+    LeaseClient(CoordinatorTransport transport) {
+        this.transport = transport;
+    }
+
+    LeaseReply renew(
+            String cluster, ParticipantName participant, String instance, LeaseRequest lease, Duration budget) {
+        RequestResult reply = transport.send("PUT", path(participant, instance), json.write(lease), budget);
+        if (!(reply instanceof RequestResult.Answered response)) {
+            return LeaseReply.failed(reply.toString(), LeaseReply.Kind.UNREACHABLE);
+        }
+        if (response.status() != OK) {
+            return refusal(ResponseBodies.decision(response));
+        }
+        JsonValue body = ResponseBodies.tree(response.body());
+        // Prefer the leader: any node can serve a request, but the leader does not have to forward it.
+        transport.lead(body.path("leader").asString(""));
+        String clusterMismatch = clusterMismatch(cluster, body.path("cluster").asString(cluster));
+        Duration closedFor = duration(body.path("closedFor").asString(""));
+        return clusterMismatch == null && body.hasNonNull("channel")
+                ? new LeaseReply(null, closedFor, LeaseReply.Kind.POLLING)
+                : new LeaseReply(clusterMismatch, closedFor);
+    }
+
+    private static LeaseReply refusal(DecisionAnswer problem) {
+        String slug = ProblemType.slugOf(problem.type());
+        String text = problem.status() + " " + slug + ": " + problem.detail();
+        return switch (slug) {
+            case "invalid-request" -> LeaseReply.failed(text, LeaseReply.Kind.UNSUPPORTED);
+            case "database-conflict" -> LeaseReply.failed(text, LeaseReply.Kind.CONFLICT);
+            case "url-not-allowed" ->
+                LeaseReply.failed(
+                        text
+                                + " The URL comes from concordat.participant.url, or else from the server's address and port.",
+                        LeaseReply.Kind.REFUSED);
+            case "unauthenticated", "forbidden" ->
+                LeaseReply.failed(
+                        text + " Set concordat.coordinator.token to the token of this participant.",
+                        LeaseReply.Kind.REFUSED);
+            default -> LeaseReply.failed(text, LeaseReply.Kind.REFUSED);
+        };
+    }
+
+    /**
+     * Returns the problem if the cluster ids differ, or else null. An older coordinator does not report its cluster.
+     */
+    private static @Nullable String clusterMismatch(String own, String theirs) {
+        return own.equals(theirs)
+                ? null
+                : "the coordinators are cluster '" + theirs + "', but this service only accepts decisions of cluster '"
+                        + own + "': set concordat.cluster-id to the same value on both sides";
+    }
+
+    private static Duration duration(String text) {
+        try {
+            return text.isEmpty() ? Duration.ZERO : Duration.parse(text);
+        } catch (DateTimeParseException e) {
+            LOG.debug("A coordinator returned a malformed duration", e);
+            return Duration.ZERO;
+        }
+    }
+
+    void deregister(ParticipantName participant, String instance, Duration budget) {
+        transport.send("DELETE", path(participant, instance), null, budget);
+    }
+
+    private static String path(ParticipantName participant, String instance) {
+        return "/v1/participants/" + participant + "/instances/" + URLEncoder.encode(instance, StandardCharsets.UTF_8);
+    }
+}

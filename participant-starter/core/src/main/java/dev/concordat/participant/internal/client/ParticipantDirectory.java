@@ -1,0 +1,56 @@
+package dev.concordat.participant.internal.client;
+
+import dev.concordat.participant.internal.request.RequestResult;
+import dev.concordat.protocol.ParticipantName;
+import dev.concordat.protocol.internal.json.JsonValue;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Queries the coordinators' list of participants. */
+final class ParticipantDirectory {
+
+    private static final int OK = 200;
+
+    private final CoordinatorTransport transport;
+
+    ParticipantDirectory(CoordinatorTransport transport) {
+        this.transport = transport;
+    }
+
+    Map<String, String> instances(ParticipantName participant, Duration budget) {
+        return findParticipant(participant, budget)
+                .map(ParticipantDirectory::instances)
+                .orElseGet(Map::of);
+    }
+
+    Optional<Backlog> backlog(ParticipantName participant, Duration budget) {
+        return findParticipant(participant, budget)
+                .map(entry -> new Backlog(
+                        entry.path("inDoubt").asInt(0), instances(entry).keySet()));
+    }
+
+    private Optional<JsonValue> findParticipant(ParticipantName participant, Duration budget) {
+        return transport.send("GET", "/v1/participants", null, budget) instanceof RequestResult.Answered response
+                        && response.status() == OK
+                ? ResponseBodies.tree(response.body())
+                        .path("participants")
+                        .valueStream()
+                        .filter(entry -> entry.path("participant").asString("").equals(participant.value()))
+                        .findFirst()
+                : Optional.empty();
+    }
+
+    private static Map<String, String> instances(JsonValue participant) {
+        Map<String, String> found = new LinkedHashMap<>();
+        for (JsonValue instance : participant.path("instances")) {
+            if (instance.path("up").asBoolean(false)) {
+                found.put(
+                        instance.path("instance").asString(""),
+                        instance.path("url").asString(""));
+            }
+        }
+        return found;
+    }
+}
