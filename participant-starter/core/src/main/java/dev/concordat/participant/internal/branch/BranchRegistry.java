@@ -1,13 +1,9 @@
 package dev.concordat.participant.internal.branch;
 
 import dev.concordat.participant.internal.branch.RegisteredBranch.Answered;
-import dev.concordat.participant.internal.branch.RegisteredBranch.Joined;
 import dev.concordat.participant.internal.branch.RegisteredBranch.LeftOut;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Lost;
 import dev.concordat.participant.internal.branch.RegisteredBranch.Missing;
-import dev.concordat.participant.internal.branch.RegisteredBranch.Open;
-import dev.concordat.participant.internal.branch.RegisteredBranch.RolledBack;
-import dev.concordat.participant.internal.branch.RegisteredBranch.Voted;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.BranchesHeader;
@@ -16,17 +12,16 @@ import dev.concordat.protocol.Vote;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Records the branches that one context has opened and their states, from which the branch list is built. Once
  * {@linkplain #seal() sealed}, the registry accepts no more work, so no branch can join after the decision.
- * Thread-safe: it is the lock for its parts, which interpret responses, track missing work and build the lists.
+ * Thread-safe: it is the lock for its parts, which open and close branches, record local results and responses, track
+ * missing work and build the lists.
  */
 public final class BranchRegistry {
 
@@ -35,17 +30,16 @@ public final class BranchRegistry {
     private final ParticipantName self;
     private final boolean toleratesLostCalls;
     private final Map<BranchId, RegisteredBranch> branches = new LinkedHashMap<>();
-    private final Set<BranchId> locals = new LinkedHashSet<>();
     private final HeldBranches held = new HeldBranches();
     private final AbortCauses causes = new AbortCauses();
     private final CallResponses responses = new CallResponses(branches, held, causes);
     private final MissingWork missingWork;
+    private final BranchLifecycle lifecycle;
+    private final LocalResults localResults;
 
-    private Runnable opening = () -> {};
     private int standing;
     private boolean decisionRequired;
     private volatile boolean locked;
-    private boolean sealed;
 
     private BranchRegistry(@Nullable BranchId own, ParticipantName self, boolean toleratesLostCalls) {
         this.own = own;
@@ -53,6 +47,8 @@ public final class BranchRegistry {
         this.self = self;
         this.missingWork = new MissingWork(self, branches);
         this.toleratesLostCalls = toleratesLostCalls;
+        this.lifecycle = new BranchLifecycle(own, names, branches, causes, this::list);
+        this.localResults = new LocalResults(self, branches, lifecycle, held, missingWork, causes);
     }
 
     /** Creates the registry of an initiator. */
@@ -79,7 +75,7 @@ public final class BranchRegistry {
 
     /** Sets an action that runs on the opening thread whenever a branch or a call is opened. */
     public synchronized void whenOpening(Runnable action) {
-        opening = action;
+        lifecycle.onOpen(action);
     }
 
     /** Counts the work so far that a commit would keep or that was refused. The count never decreases. */
@@ -97,14 +93,7 @@ public final class BranchRegistry {
 
     /** Assigns a branch id to a local transaction: the context's own branch first, then its children. */
     public synchronized BranchId openLocal() {
-        // A caller may have chosen an id that would route the outcome to another resource.
-        BranchId branch = open(() -> own != null
-                        && !branches.containsKey(own)
-                        && ResourceTag.nameIn(own).isEmpty()
-                ? own
-                : names.next());
-        locals.add(branch);
-        return branch;
+        return lifecycle.openLocal();
     }
 
     /**
@@ -113,11 +102,7 @@ public final class BranchRegistry {
      * whose response it received.
      */
     public synchronized BranchId openLocalIn(String database) {
-        BranchId branch = open(() -> own != null && !branches.containsKey(BranchNames.in(own, database))
-                ? BranchNames.in(own, database)
-                : BranchNames.in(names.next(), database));
-        locals.add(branch);
-        return branch;
+        return lifecycle.openLocalIn(database);
     }
 
     /**
@@ -130,40 +115,7 @@ public final class BranchRegistry {
 
     /** Assigns a branch id to a call to another participant. */
     public synchronized BranchId openCall() {
-        return open(names::next);
-    }
-
-    /** Chooses a branch id; throws {@link IllegalArgumentException} if it would be too long. */
-    private interface Naming {
-        BranchId next();
-    }
-
-    private BranchId open(Naming naming) {
-        if (sealed) {
-            throw new IllegalStateException(
-                    "the transaction has already ended in this service, so no more work can join it");
-        }
-        // Whether a branch counts is known only when it has voted, so a transaction at the limit may still open one.
-        if (list().exceedsBranchLimit()) {
-            throw exceeded(ExceededLimit.branches());
-        }
-        if (branches.size() >= ExceededLimit.MAX_OPERATIONS) {
-            throw exceeded(ExceededLimit.operations());
-        }
-        BranchId branch;
-        try {
-            branch = naming.next();
-        } catch (IllegalArgumentException tooLong) {
-            throw own == null ? tooLong : exceeded(ExceededLimit.depth(own));
-        }
-        branches.put(branch, new Open());
-        opening.run();
-        return branch;
-    }
-
-    private IllegalStateException exceeded(AbortCause limit) {
-        setFatal(limit);
-        return new IllegalStateException(limit.detail());
+        return lifecycle.openCall();
     }
 
     /** Records the vote of a local transaction about which nothing else is known. */
@@ -177,12 +129,9 @@ public final class BranchRegistry {
      * @param cause the reason for the refusal; ignored for other votes
      */
     public synchronized void voted(BranchId branch, Vote vote, LocalWork work, String cause) {
-        if (vote == Vote.REFUSED) {
-            close(branch, new Missing(work, "vote-refused", cause, true));
-        } else {
-            close(branch, new Voted(self, vote));
-            count(vote);
-            missingWork.replaceBy(work);
+        localResults.recordVote(branch, vote, work, cause);
+        if (vote == Vote.PREPARED) {
+            standing++;
         }
     }
 
@@ -191,14 +140,8 @@ public final class BranchRegistry {
      * outlive the global transaction.
      */
     public synchronized void leftAfterReading(BranchId branch) {
-        if (!sealed) {
+        if (!isSealed()) {
             voted(branch, Vote.READ_ONLY);
-        }
-    }
-
-    private void count(@Nullable Vote vote) {
-        if (vote != Vote.READ_ONLY) {
-            standing++;
         }
     }
 
@@ -208,10 +151,8 @@ public final class BranchRegistry {
      * @param holding id of the held branch: {@code branch} itself, or the id from an earlier call
      */
     public synchronized void joined(BranchId branch, BranchId holding, String instance, LocalWork work) {
-        close(branch, new Joined());
-        count(null);
-        missingWork.replaceBy(work);
-        held.joined(holding, self, instance).ifPresent(causes::add);
+        localResults.recordJoin(branch, holding, instance, work);
+        standing++;
     }
 
     /**
@@ -220,11 +161,7 @@ public final class BranchRegistry {
      * @param cause the reason for the refusal; ignored for other votes
      */
     public synchronized void heldVoted(BranchId branch, Vote vote, @Nullable String cause) {
-        held.voted(branch);
-        branches.put(branch, new Voted(self, vote));
-        if (vote == Vote.REFUSED) {
-            setRollbackOnly("vote-refused", "branch " + branch + " of " + self + " refused: " + cause);
-        }
+        localResults.recordHeldVote(branch, vote, cause);
     }
 
     /** Records the rollback of a local transaction about which nothing else is known. */
@@ -234,27 +171,19 @@ public final class BranchRegistry {
 
     /** Records that the application rolled back a local transaction, so a global commit would lack its work. */
     public synchronized void rolledBack(BranchId branch, LocalWork work) {
-        if (!sealed) {
-            close(branch, work.mayBeMissed() ? new RolledBack() : Missing.rolledBack(work));
-        }
+        localResults.recordRollback(branch, work);
     }
 
     /** Like {@link #rolledBack(BranchId, LocalWork)}, for work that may have ended before it became a branch. */
     public synchronized void rolledBack(LocalWork work) {
-        if (!sealed) {
+        if (!isSealed()) {
             missingWork.add(work);
         }
     }
 
     /** Records a local branch whose work failed and may have left something behind, so that it must receive an abort. */
     public synchronized void abandoned(BranchId branch, LocalWork work) {
-        if (!sealed) {
-            close(
-                    branch,
-                    work.mayBeMissed()
-                            ? new LeftOut(self)
-                            : new Missing(work, "rolled-back", work.describe() + " failed", true));
-        }
+        localResults.recordFailure(branch, work);
     }
 
     /** Whether there is rolled-back work that a later retry may still replace. */
@@ -264,7 +193,7 @@ public final class BranchRegistry {
 
     /** Records the commit of a local transaction that may not have become a branch. */
     public synchronized void succeeded(LocalWork work) {
-        if (!sealed) {
+        if (!isSealed()) {
             missingWork.replaceBy(work);
         }
     }
@@ -276,7 +205,7 @@ public final class BranchRegistry {
      */
     public synchronized void answered(BranchId call, BranchesHeader header) {
         CallResponses.checkBelow(call, header);
-        close(call, new Answered());
+        lifecycle.close(call, new Answered());
         noteLocks(header);
         standing += responses.succeeded(header);
     }
@@ -289,7 +218,7 @@ public final class BranchRegistry {
      */
     public synchronized void failed(BranchId call, BranchesHeader header) {
         CallResponses.checkBelow(call, header);
-        close(call, new Answered());
+        lifecycle.close(call, new Answered());
         noteLocks(header);
         responses.failed(header);
     }
@@ -304,22 +233,12 @@ public final class BranchRegistry {
 
     /** Records that a call ended without a usable response. */
     public synchronized void lost(BranchId call, @Nullable ParticipantName participant, String detail) {
-        if (sealed) {
+        if (isSealed()) {
             return;
         }
-        close(call, new Lost(participant));
+        lifecycle.close(call, new Lost(participant));
         if (!toleratesLostCalls) {
             setRollbackOnly("lost-call", detail);
-        }
-    }
-
-    private void close(BranchId branch, RegisteredBranch state) {
-        if (sealed) {
-            throw new IllegalStateException("branch " + branch + " ended after the transaction did");
-        }
-        RegisteredBranch before = branches.put(branch, state);
-        if (!(before instanceof Open)) {
-            throw new IllegalStateException("branch " + branch + " ends a second time: " + before + ", " + state);
         }
     }
 
@@ -371,12 +290,12 @@ public final class BranchRegistry {
 
     /** Whether the registry accepts no more work. */
     public synchronized boolean isSealed() {
-        return sealed;
+        return lifecycle.isSealed();
     }
 
     /** Whether this branch id belongs to a call that is still in flight. */
     public synchronized boolean isOpenCall(BranchId branch) {
-        return branches.get(branch) instanceof Open && !locals.contains(branch);
+        return lifecycle.isOpenCall(branch);
     }
 
     /** Whether no branch or call has been opened so far. */
@@ -399,7 +318,7 @@ public final class BranchRegistry {
                             + " held local transaction, from which its work cannot be removed");
         }
         missingWork.reportTo(causes);
-        sealed = true;
+        lifecycle.seal();
     }
 
     /** Seals the registry and returns the header that a participant sends to its caller in a successful response. */
@@ -415,9 +334,7 @@ public final class BranchRegistry {
 
     /** Returns this context's local branches that are prepared. */
     public synchronized List<BranchId> prepared() {
-        return locals.stream()
-                .filter(branch -> branches.get(branch) instanceof Voted voted && voted.vote() == Vote.PREPARED)
-                .toList();
+        return lifecycle.prepared();
     }
 
     /**

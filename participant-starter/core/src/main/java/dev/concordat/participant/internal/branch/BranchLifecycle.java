@@ -1,0 +1,126 @@
+package dev.concordat.participant.internal.branch;
+
+import dev.concordat.participant.internal.branch.RegisteredBranch.Open;
+import dev.concordat.participant.internal.branch.RegisteredBranch.Voted;
+import dev.concordat.protocol.BranchId;
+import dev.concordat.protocol.Vote;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Opens and closes one context's branches: assigns their ids, enforces the limits, and rejects both once sealed. Not thread-safe. */
+final class BranchLifecycle {
+
+    private final Set<BranchId> locals = new LinkedHashSet<>();
+    private Runnable openListener = () -> {};
+    private boolean sealed;
+    private final @Nullable BranchId own;
+    private final BranchNames names;
+    private final Map<BranchId, RegisteredBranch> branches;
+    private final AbortCauses causes;
+    private final Supplier<BranchList> list;
+
+    BranchLifecycle(
+            @Nullable BranchId own,
+            BranchNames names,
+            Map<BranchId, RegisteredBranch> branches,
+            AbortCauses causes,
+            Supplier<BranchList> list) {
+        this.own = own;
+        this.names = names;
+        this.branches = branches;
+        this.causes = causes;
+        this.list = list;
+    }
+
+    void onOpen(Runnable action) {
+        openListener = action;
+    }
+
+    BranchId openLocal() {
+        // A caller may have chosen an id that would route the outcome to another resource.
+        BranchId branch = open(() -> own != null
+                        && !branches.containsKey(own)
+                        && ResourceTag.nameIn(own).isEmpty()
+                ? own
+                : names.next());
+        locals.add(branch);
+        return branch;
+    }
+
+    BranchId openLocalIn(String database) {
+        BranchId branch = open(() -> own != null && !branches.containsKey(BranchNames.in(own, database))
+                ? BranchNames.in(own, database)
+                : BranchNames.in(names.next(), database));
+        locals.add(branch);
+        return branch;
+    }
+
+    BranchId openCall() {
+        return open(names::next);
+    }
+
+    /** Chooses a branch id; throws {@link IllegalArgumentException} if it would be too long. */
+    private interface IdSupplier {
+        BranchId next();
+    }
+
+    private BranchId open(IdSupplier ids) {
+        if (sealed) {
+            throw new IllegalStateException(
+                    "the transaction has already ended in this service, so no more work can join it");
+        }
+        // Whether a branch counts is known only when it has voted, so a transaction at the limit may still open one.
+        if (list.get().exceedsBranchLimit()) {
+            throw exceeded(ExceededLimit.branches());
+        }
+        if (branches.size() >= ExceededLimit.MAX_OPERATIONS) {
+            throw exceeded(ExceededLimit.operations());
+        }
+        BranchId branch;
+        try {
+            branch = ids.next();
+        } catch (IllegalArgumentException tooLong) {
+            throw own == null ? tooLong : exceeded(ExceededLimit.depth(own));
+        }
+        branches.put(branch, new Open());
+        openListener.run();
+        return branch;
+    }
+
+    private IllegalStateException exceeded(AbortCause limit) {
+        causes.addFatal(limit);
+        return new IllegalStateException(limit.detail());
+    }
+
+    void close(BranchId branch, RegisteredBranch state) {
+        if (sealed) {
+            throw new IllegalStateException("branch " + branch + " ended after the transaction did");
+        }
+        RegisteredBranch before = branches.put(branch, state);
+        if (!(before instanceof Open)) {
+            throw new IllegalStateException("branch " + branch + " ends a second time: " + before + ", " + state);
+        }
+    }
+
+    void seal() {
+        sealed = true;
+    }
+
+    boolean isSealed() {
+        return sealed;
+    }
+
+    boolean isOpenCall(BranchId branch) {
+        return branches.get(branch) instanceof Open && !locals.contains(branch);
+    }
+
+    List<BranchId> prepared() {
+        return locals.stream()
+                .filter(branch -> branches.get(branch) instanceof Voted voted && voted.vote() == Vote.PREPARED)
+                .toList();
+    }
+}
