@@ -12,8 +12,6 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
-import com.tngtech.archunit.library.dependencies.SliceAssignment;
-import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.concordat.participant.branch.BranchKey;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.TransactionId;
@@ -88,9 +86,6 @@ class ArchitectureTest {
     private static final String AUTOCONFIGURE = BASE + ".autoconfigure";
     private static final String[] PURE = {BASE + ".branch", INTERNAL + "branch", INTERNAL + "request"};
 
-    /** The API and the thread's context that it exposes depend on each other, and count as one package. */
-    private static final Set<String> API_AND_CONTEXT = Set.of(BASE, INTERNAL + "context");
-
     @ArchTest
     static void onlyTheApiIsPublicOutsideInternal(JavaClasses all) {
         assertThat(topLevel(all)
@@ -138,23 +133,8 @@ class ArchitectureTest {
             .resideInAPackage(AUTOCONFIGURE);
 
     @ArchTest
-    static final ArchRule packagesHaveNoCycles = slices().assignedFrom(new SliceAssignment() {
-                @Override
-                public SliceIdentifier getIdentifierOf(JavaClass type) {
-                    String name = type.getPackageName();
-                    if (!name.startsWith(BASE)) {
-                        return SliceIdentifier.ignore();
-                    }
-                    return SliceIdentifier.of(API_AND_CONTEXT.contains(name) ? BASE : name);
-                }
-
-                @Override
-                public String getDescription() {
-                    return "packages";
-                }
-            })
-            .should()
-            .beFreeOfCycles();
+    static final ArchRule packagesHaveNoCycles =
+            slices().matching("dev.concordat.(**)").should().beFreeOfCycles();
 
     @ArchTest
     static final ArchRule protocolLogicUsesNoIoAndNoFramework = classes()

@@ -5,6 +5,7 @@ import dev.concordat.participant.internal.context.ContextSnapshot;
 import dev.concordat.participant.internal.context.LocalWorks;
 import dev.concordat.participant.internal.context.PersistenceContexts;
 import dev.concordat.participant.internal.context.PropagatingExecutor;
+import dev.concordat.participant.internal.context.WriteGuard;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -25,6 +26,9 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 public final class GlobalTransactionContext {
 
+    private static final WriteGuard<BranchRefusedException> GUARD =
+            new WriteGuard<>(BranchRefusedException::new, StrayThreadException::new);
+
     private GlobalTransactionContext() {}
 
     /**
@@ -43,16 +47,16 @@ public final class GlobalTransactionContext {
      * @throws IllegalTransactionStateException if no global transaction is active
      */
     public static void lock(String... names) {
-        scopeForLocks().lock(List.of(names), null);
+        GUARD.lock(scopeForLocks(), List.of(names), null);
     }
 
     /** Acquires locks like {@link #lock(String...)}, and waits up to {@code maxWait}. */
     public static void lock(Duration maxWait, String... names) {
-        scopeForLocks().lock(List.of(names), maxWait);
+        GUARD.lock(scopeForLocks(), List.of(names), maxWait);
     }
 
     private static BranchScope scopeForLocks() {
-        BranchScope.refuseOnStrayThread();
+        GUARD.rejectStrayThread();
         return BranchScope.current()
                 .orElseThrow(
                         () -> new IllegalTransactionStateException(

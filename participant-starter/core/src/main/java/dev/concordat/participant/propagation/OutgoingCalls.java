@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.ExpiringCache;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.http.Target;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
@@ -96,7 +97,7 @@ public final class OutgoingCalls {
         Target target = Target.of(address);
         HostRules.Mode mode = hosts.classify(target);
         if (mode == HostRules.Mode.LISTED && !origin.isReadOnly()) {
-            BranchScope.refuseOnStrayThread();
+            Guards.WRITES.rejectStrayThread();
             // The transaction has ended in the meantime.
             return Optional.empty();
         }

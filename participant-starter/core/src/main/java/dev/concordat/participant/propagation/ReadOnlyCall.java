@@ -3,6 +3,7 @@ package dev.concordat.participant.propagation;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.http.Target;
 import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.ReadOnlyHeader;
@@ -39,7 +40,7 @@ record ReadOnlyCall(BranchScope scope, Target target) implements OutgoingCall {
     public BranchRefusedException aborted(AbortHeader abort) {
         if (scope.isReadOnly()) {
             // The host to list is the one that this service was called at, and only its caller knows that name.
-            return scope.rejectWrite("at " + target + ", " + abort.cause(), null);
+            return Guards.WRITES.rejectWrite(scope, "at " + target + ", " + abort.cause(), null);
         }
         String detail = "host '" + target.host() + "' is in neither concordat.propagation.hosts nor"
                 + " concordat.propagation.excluded-hosts, so calls to it are read-only. Add it to"

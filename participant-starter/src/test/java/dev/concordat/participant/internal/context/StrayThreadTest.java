@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class StrayThreadTest {
     void theRefusalNamesTheTransactionTheThreadAndTheRemedy() {
         try (BranchScope.Binding bound = scope.bind()) {
             assertThatThrownBy(() -> onNewThread(() -> {
-                        BranchScope.refuseOnStrayThread();
+                        Guards.WRITES.rejectStrayThread();
                         return "not refused";
                     }))
                     .rootCause()
@@ -63,7 +64,7 @@ class StrayThreadTest {
         try (BranchScope.Binding bound = scope.bind()) {
             Optional<BranchScope> strayed = onNewThread(() -> {
                 try (BranchScope.Binding carried = scope.bind()) {
-                    BranchScope.refuseOnStrayThread();
+                    Guards.WRITES.rejectStrayThread();
                     return BranchScope.strayedFrom();
                 }
             });
@@ -94,7 +95,7 @@ class StrayThreadTest {
     @Test
     void unrelatedThreadIsNotRefused() {
         assertThatCode(() -> onNewThread(() -> {
-                    BranchScope.refuseOnStrayThread();
+                    Guards.WRITES.rejectStrayThread();
                     return "";
                 }))
                 .doesNotThrowAnyException();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.TransactionId;
 import java.time.Duration;
@@ -97,7 +98,7 @@ class ExecutorPostProcessorTest {
 
         assertThat(inScope(scheduler, BranchScope::current)).isEmpty();
         assertThatThrownBy(() -> inScope(scheduler, () -> {
-                    BranchScope.refuseOnStrayThread();
+                    Guards.WRITES.rejectStrayThread();
                     return null;
                 }))
                 .isInstanceOf(ExecutionException.class)
@@ -114,7 +115,7 @@ class ExecutorPostProcessorTest {
         var unusedEarlier = processed.schedule(earlier, Instant.now());
         earlier.get(30, TimeUnit.SECONDS);
         FutureTask<Optional<BranchScope>> task = new FutureTask<>(() -> {
-            BranchScope.refuseOnStrayThread();
+            Guards.WRITES.rejectStrayThread();
             return BranchScope.current();
         });
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.BranchesHeader;
 import dev.concordat.protocol.ParticipantName;
@@ -89,7 +90,7 @@ class BranchesAsyncContextTest {
     @Test
     void failedWorkSetsTheAbortHeaderForTheContainersErrorResponse() {
         Runnable given = started(() -> {
-            throw scope.rejectWrite("a statement tried to write", null);
+            throw Guards.WRITES.rejectWrite(scope, "a statement tried to write", null);
         });
 
         assertThatThrownBy(given::run).hasMessageContaining("read-only");

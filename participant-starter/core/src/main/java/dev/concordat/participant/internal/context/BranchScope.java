@@ -1,22 +1,15 @@
 package dev.concordat.participant.internal.context;
 
-import dev.concordat.participant.BranchRefusedException;
-import dev.concordat.participant.StrayThreadException;
 import dev.concordat.participant.branch.BranchKey;
-import dev.concordat.participant.internal.branch.AbortCause;
 import dev.concordat.participant.internal.branch.BranchRegistry;
 import dev.concordat.participant.internal.branch.ClusterEcho;
 import dev.concordat.participant.internal.branch.OwningCluster;
-import dev.concordat.protocol.AbortHeader;
 import dev.concordat.protocol.BranchId;
 import dev.concordat.protocol.ParticipantName;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -46,7 +39,7 @@ public final class BranchScope {
     private final boolean readOnly;
     private final OwningCluster cluster;
     private final ClusterEcho echo;
-    private final Deque<HeldEnlistment> stays = new ArrayDeque<>();
+    private final HeldEnlistments enlistments = new HeldEnlistments();
     private final AtomicReference<@Nullable String> hint = new AtomicReference<>();
     private final OpenTasks tasks = new OpenTasks();
     private final WeakReference<BranchScope> mark = new WeakReference<>(this);
@@ -112,7 +105,7 @@ public final class BranchScope {
 
     /** Returns the scope that is bound to the current thread, if any. */
     public static Optional<BranchScope> current() {
-        return Optional.ofNullable(Binding.scopeOfThread());
+        return Optional.ofNullable(ThreadBinding.currentScope());
     }
 
     /**
@@ -120,30 +113,12 @@ public final class BranchScope {
      * and calls would silently run outside that transaction. This check is cheap.
      */
     public static Optional<BranchScope> strayedFrom() {
-        if (Binding.scopeOfThread() != null) {
+        if (ThreadBinding.currentScope() != null) {
             return Optional.empty();
         }
-        WeakReference<BranchScope> origin = Binding.origin();
+        WeakReference<BranchScope> origin = ThreadBinding.origin();
         BranchScope scope = origin == null ? null : origin.get();
         return scope == null || scope.registry.isSealed() ? Optional.empty() : Optional.of(scope);
-    }
-
-    /**
-     * Rejects work on a stray thread. Call it before a thread without a scope writes or calls another service.
-     *
-     * @throws StrayThreadException if the thread was started in a scope that is still open, without its context; that
-     *     transaction is marked rollback-only, because its own thread may never see the exception
-     */
-    public static void refuseOnStrayThread() {
-        strayedFrom().ifPresent(scope -> {
-            String thread = Thread.currentThread().getName();
-            if (scope.readOnly) {
-                throw scope.rejectWrite("thread '" + thread + "' tried to write", null);
-            }
-            StrayThreadException refused = new StrayThreadException(scope.transaction, thread);
-            scope.registry.setRollbackOnly("stray-thread", String.valueOf(refused.getMessage()));
-            throw refused;
-        });
     }
 
     /** Whether this scope was created by {@link #readOnly}. */
@@ -159,18 +134,6 @@ public final class BranchScope {
     /** Whether a local transaction or a call has run in this scope. */
     public boolean wasUsed() {
         return hasRead || !registry.isEmpty();
-    }
-
-    /**
-     * Records that a read-only scope rejected a write, which fails the caller's transaction even if the application
-     * catches the exception.
-     *
-     * @param what a description of the write, which is sent to the caller
-     * @return the exception to throw
-     */
-    public BranchRefusedException rejectWrite(String what, @Nullable Throwable cause) {
-        registry.setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, what));
-        return new BranchRefusedException(transaction, explainRejection(what), cause);
     }
 
     /** Explains to the operator of the called service why a read-only scope rejected a write. */
@@ -216,14 +179,7 @@ public final class BranchScope {
         locks = source;
     }
 
-    /** Acquires transaction locks, all or none; {@code maxWait} is null for the default. */
-    public void lock(List<String> names, @Nullable Duration maxWait) {
-        if (names.isEmpty()) {
-            return;
-        }
-        if (readOnly) {
-            throw rejectWrite("it requested the lock " + names, null);
-        }
+    void acquireLocks(List<String> names, @Nullable Duration maxWait) {
         locks.acquire(this, names, maxWait);
         registry.markLocked();
     }
@@ -245,9 +201,7 @@ public final class BranchScope {
 
     /** Records that this scope is enlisted in a held local transaction, until {@link #endStays}. */
     public void stays(HeldEnlistment stay) {
-        synchronized (stays) {
-            stays.addLast(stay);
-        }
+        enlistments.add(stay);
     }
 
     /**
@@ -255,41 +209,22 @@ public final class BranchScope {
      * the initiator.
      */
     public List<HeldEnlistment.Voted> voteStays() {
-        List<HeldEnlistment.Voted> votes = new ArrayList<>();
-        while (true) {
-            HeldEnlistment last;
-            synchronized (stays) {
-                if (stays.isEmpty()) {
-                    return votes;
-                }
-                last = stays.removeLast();
-            }
-            votes.add(last.vote());
-        }
+        return enlistments.prepareAll();
     }
 
     /** Ends all enlistments in held local transactions, in reverse order. */
     public void endStays(HeldEnlistment.End how) {
-        while (true) {
-            HeldEnlistment last;
-            synchronized (stays) {
-                if (stays.isEmpty()) {
-                    return;
-                }
-                last = stays.removeLast();
-            }
-            last.end(how);
-        }
+        enlistments.endAll(how);
     }
 
     /** Binds this scope to the current thread. Closing the result restores the previous binding. */
     public Binding bind() {
-        return Binding.push(this, mark, null);
+        return ThreadBinding.push(this, mark, null);
     }
 
     /** Unbinds the current thread from any scope until the result is closed. */
     public static Binding bindNone() {
-        return Binding.push(null, null, null);
+        return ThreadBinding.push(null, null, null);
     }
 
     WeakReference<BranchScope> mark() {
@@ -341,113 +276,12 @@ public final class BranchScope {
      * context propagation. The thread's work in between is tracked as a propagated task.
      */
     public static void adopt(@Nullable BranchScope scope) {
-        Binding.adopt(scope);
+        ThreadBinding.adopt(scope);
     }
 
     /** One entry in a thread's stack of bound scopes. Close it on the thread that created it. */
-    public static final class Binding implements AutoCloseable {
-
-        private static final ThreadLocal<@Nullable Binding> CURRENT = new ThreadLocal<>();
-
-        /**
-         * Inherited by the threads that a bound thread starts. The reference is weak because pool threads outlive the
-         * scope.
-         */
-        private static final InheritableThreadLocal<@Nullable WeakReference<BranchScope>> STARTED_IN =
-                new InheritableThreadLocal<>();
-
-        private final @Nullable BranchScope scope;
-        private final @Nullable Binding former;
-        private final @Nullable WeakReference<BranchScope> formerOrigin;
-        private final @Nullable ContextSnapshot handOver;
-        private boolean adopted;
-
-        private Binding(
-                @Nullable BranchScope scope,
-                @Nullable Binding former,
-                @Nullable WeakReference<BranchScope> formerOrigin,
-                @Nullable ContextSnapshot handOver) {
-            this.scope = scope;
-            this.former = former;
-            this.formerOrigin = formerOrigin;
-            this.handOver = handOver;
-        }
-
-        static @Nullable BranchScope scopeOfThread() {
-            Binding binding = CURRENT.get();
-            return binding == null ? null : binding.scope;
-        }
-
-        static @Nullable ContextSnapshot handOverOfThread() {
-            Binding binding = CURRENT.get();
-            return binding == null ? null : binding.handOver;
-        }
-
-        static @Nullable WeakReference<BranchScope> origin() {
-            return STARTED_IN.get();
-        }
-
-        static Binding push(
-                @Nullable BranchScope scope,
-                @Nullable WeakReference<BranchScope> origin,
-                @Nullable ContextSnapshot handOver) {
-            Binding binding = new Binding(scope, CURRENT.get(), STARTED_IN.get(), handOver);
-            set(binding, origin);
-            return binding;
-        }
-
-        /**
-         * Binds the scope for a task of an executor that propagates the context of every task. The scope in which the
-         * thread was started is then irrelevant, because each task carries its own.
-         */
-        static Binding pushTask(BranchScope scope, ContextSnapshot handOver) {
-            Binding former = CURRENT.get();
-            Binding binding = new Binding(scope, former, former == null ? null : STARTED_IN.get(), handOver);
-            set(binding, scope.mark);
-            return binding;
-        }
-
-        private static void adopt(@Nullable BranchScope wanted) {
-            Binding present = CURRENT.get();
-            if (scopeOfThread() == wanted) {
-                return;
-            }
-            if (present != null
-                    && present.adopted
-                    && wanted == (present.former == null ? null : present.former.scope)) {
-                present.close();
-                return;
-            }
-            Binding binding;
-            if (wanted == null) {
-                binding = push(null, null, null);
-            } else {
-                ContextSnapshot handOver = ContextSnapshot.ofLibrary(wanted);
-                handOver.start();
-                binding = push(wanted, wanted.mark, handOver);
-            }
-            binding.adopted = true;
-        }
-
-        private static void set(@Nullable Binding binding, @Nullable WeakReference<BranchScope> origin) {
-            if (binding == null) {
-                CURRENT.remove();
-            } else {
-                CURRENT.set(binding);
-            }
-            if (origin == null) {
-                STARTED_IN.remove();
-            } else {
-                STARTED_IN.set(origin);
-            }
-        }
-
+    public interface Binding extends AutoCloseable {
         @Override
-        public void close() {
-            set(former, formerOrigin);
-            if (handOver != null) {
-                handOver.end();
-            }
-        }
+        void close();
     }
 }

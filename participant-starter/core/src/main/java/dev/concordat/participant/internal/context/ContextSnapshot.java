@@ -34,7 +34,7 @@ public final class ContextSnapshot {
     private final String from;
     private final LocalTransactions.@Nullable Begun within =
             LocalTransactions.innermost().orElse(null);
-    private final @Nullable ContextSnapshot outer = BranchScope.Binding.handOverOfThread();
+    private final @Nullable ContextSnapshot outer = ThreadBinding.currentSnapshot();
     private final AtomicReference<State> state = new AtomicReference<>(State.HANDED_OVER);
     private volatile boolean worked;
     private volatile @Nullable Thread thread;
@@ -79,7 +79,7 @@ public final class ContextSnapshot {
      * transaction.
      */
     public static boolean comesFrom(LocalTransactions.Begun local) {
-        for (ContextSnapshot each = BranchScope.Binding.handOverOfThread(); each != null; each = each.outer) {
+        for (ContextSnapshot each = ThreadBinding.currentSnapshot(); each != null; each = each.outer) {
             if (local.equals(each.within)) {
                 return true;
             }
@@ -105,13 +105,13 @@ public final class ContextSnapshot {
      */
     public BranchScope.Binding begin() {
         ContextSnapshot counted = counted();
-        return BranchScope.Binding.push(scope, scope.mark(), counted);
+        return ThreadBinding.push(scope, scope.mark(), counted);
     }
 
     /** Like {@link #begin()}, for an executor that propagates the context of every task. */
     public BranchScope.Binding beginTask() {
         ContextSnapshot counted = counted();
-        return BranchScope.Binding.pushTask(scope, counted);
+        return ThreadBinding.pushTask(scope, counted);
     }
 
     private ContextSnapshot counted() {
@@ -144,7 +144,7 @@ public final class ContextSnapshot {
      * counts as transactional work of every task that led to this thread.
      */
     public static void worksOnThisThread() {
-        for (ContextSnapshot each = BranchScope.Binding.handOverOfThread(); each != null; each = each.outer) {
+        for (ContextSnapshot each = ThreadBinding.currentSnapshot(); each != null; each = each.outer) {
             each.hasWorked();
             if (each.outer == null && each.from.equals(LIBRARY)) {
                 each.scope.tasks().anyHasWorked();

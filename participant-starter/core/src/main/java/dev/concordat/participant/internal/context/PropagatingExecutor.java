@@ -56,7 +56,7 @@ public final class PropagatingExecutor extends AbstractExecutorService {
         }
         WeakReference<BranchScope> origin = scope.get().mark();
         return () -> {
-            BranchScope.Binding binding = BranchScope.Binding.push(null, origin, null);
+            BranchScope.Binding binding = ThreadBinding.push(null, origin, null);
             try {
                 work.run();
             } finally {

@@ -9,6 +9,7 @@ import dev.concordat.participant.internal.client.CoordinatorClient;
 import dev.concordat.participant.internal.cluster.Clusters;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.TransactionLocks;
+import dev.concordat.participant.internal.guard.Guards;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -101,7 +102,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     /** A thread that was started in a transaction without its context must not begin another one by mistake. */
     private <T extends @Nullable Object, E extends Throwable> T beginHere(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
-        BranchScope.refuseOnStrayThread();
+        Guards.WRITES.rejectStrayThread();
         return begin(options, callback);
     }
 
@@ -140,7 +141,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
         T result;
         BranchScope.Binding binding = scope.bind();
         try {
-            scope.lock(options.locks(), options.lockWait());
+            Guards.WRITES.lock(scope, options.locks(), options.lockWait());
             result = callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             // Unbind the scope first, because nothing that follows may join it.
@@ -184,7 +185,7 @@ public final class CoordinatedTransactionTemplate implements GlobalTransactionTe
     private static <T extends @Nullable Object, E extends Throwable> T join(
             GlobalTransactionOptions options, GlobalTransactionCallback<T, E> callback) throws E {
         try {
-            BranchScope.current().ifPresent(scope -> scope.lock(options.locks(), options.lockWait()));
+            BranchScope.current().ifPresent(scope -> Guards.WRITES.lock(scope, options.locks(), options.lockWait()));
             return callback.execute(GlobalTransactionContext.current().orElse(null));
         } catch (Throwable thrown) {
             if (options.abortsOn(thrown)) {

@@ -1,6 +1,7 @@
 package dev.concordat.participant.internal.jdbc;
 
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.jdbc.dialect.DriverView;
 import dev.concordat.participant.internal.jdbc.dialect.Refusals;
 import java.sql.SQLException;
@@ -59,7 +60,7 @@ final class UnenlistedWork {
     void readOnlyCall(BranchScope scope, @Nullable String sql) throws SQLException {
         scope.markRead();
         if (sql != null && guard.driver().rules().mayLeaveReadOnlyTransaction(sql)) {
-            throw scope.rejectWrite("a statement tried to leave the read-only transaction", null);
+            throw Guards.WRITES.rejectWrite(scope, "a statement tried to leave the read-only transaction", null);
         }
         guard.onForThisTransaction();
     }
@@ -82,10 +83,10 @@ final class UnenlistedWork {
         if (driver == null || !driver.isReadOnlyViolation(e)) {
             return e;
         }
-        BranchScope.refuseOnStrayThread();
+        Guards.WRITES.rejectStrayThread();
         Optional<BranchScope> unlisted = BranchScope.current().filter(BranchScope::isReadOnly);
         if (unlisted.isPresent()) {
-            return unlisted.get().rejectWrite("a statement tried to write", e);
+            return Guards.WRITES.rejectWrite(unlisted.get(), "a statement tried to write", e);
         }
         return autoCommitIn != null && guard.isOn()
                 ? Refusals.writesOutside(autoCommitIn.transaction(), e)

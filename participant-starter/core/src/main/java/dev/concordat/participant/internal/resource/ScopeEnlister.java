@@ -4,6 +4,7 @@ import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.branch.ResourceTag;
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.LocalWorks;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.spi.Enlister;
 import dev.concordat.participant.spi.Enlistment;
 import dev.concordat.participant.spi.ParticipantResource;
@@ -40,11 +41,11 @@ public final class ScopeEnlister implements Enlister {
     public Optional<Enlistment> enlist(ParticipantResource resource, String operation) {
         BranchScope scope = BranchScope.current().orElse(null);
         if (scope == null) {
-            BranchScope.refuseOnStrayThread();
+            Guards.WRITES.rejectStrayThread();
             return Optional.empty();
         }
         if (scope.isReadOnly()) {
-            throw scope.rejectWrite("it tried to enlist the resource '" + resource.name() + "'", null);
+            throw Guards.WRITES.rejectWrite(scope, "it tried to enlist the resource '" + resource.name() + "'", null);
         }
         try {
             admit(scope, resource);

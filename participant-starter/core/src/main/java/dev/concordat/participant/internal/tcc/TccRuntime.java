@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.tcc;
 
 import dev.concordat.participant.internal.context.BranchScope;
 import dev.concordat.participant.internal.context.DeferredCallbacks;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.participant.internal.lock.LockGuards;
 import dev.concordat.participant.internal.recovery.BackgroundWork;
 import dev.concordat.participant.internal.resource.ResourceRegistry;
@@ -87,7 +88,7 @@ public final class TccRuntime implements SmartInitializingSingleton, DisposableB
     @Nullable
     Object invoke(TccMethod method, MethodInvocation call) throws Throwable {
         if (BranchScope.current().isEmpty()) {
-            BranchScope.refuseOnStrayThread();
+            Guards.WRITES.rejectStrayThread();
             return LocalTcc.run(method, managers.of(method), call);
         }
         TccRouter router = resources.register(method, participant(method));

@@ -3,6 +3,7 @@ package dev.concordat.outbox.internal.capture;
 import dev.concordat.outbox.internal.Message;
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
 import dev.concordat.protocol.BranchId;
 import io.micrometer.observation.Observation;
 import io.micrometer.observation.ObservationRegistry;
@@ -55,7 +56,7 @@ public final class Outbox {
         if (BranchScope.current().isPresent()) {
             return true;
         }
-        BranchScope.refuseOnStrayThread();
+        Guards.WRITES.rejectStrayThread();
         return false;
     }
 
@@ -90,7 +91,7 @@ public final class Outbox {
 
     Message encode(BranchScope scope, Encoder encoder) {
         if (scope.isReadOnly()) {
-            throw scope.rejectWrite("it tried to send a message", null);
+            throw Guards.WRITES.rejectWrite(scope, "it tried to send a message", null);
         }
 
         String id = scope.transaction() + ":"

@@ -2,6 +2,7 @@ package dev.concordat.participant.internal.jdbc.embedded;
 
 import dev.concordat.participant.BranchRefusedException;
 import dev.concordat.participant.internal.context.BranchScope;
+import dev.concordat.participant.internal.guard.Guards;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -73,7 +74,7 @@ final class Refusal {
                 if (isQuery) {
                     return;
                 }
-                throw scope.rejectWrite("a statement tried to write to an embedded database", null);
+                throw Guards.WRITES.rejectWrite(scope, "a statement tried to write to an embedded database", null);
             }
             String reason = "the DataSource '" + dataSource
                     + "' is an embedded in-memory database, which cannot participate in global"

@@ -1,0 +1,112 @@
+package dev.concordat.participant.internal.context;
+
+import java.lang.ref.WeakReference;
+import org.jspecify.annotations.Nullable;
+
+/** One entry in a thread's stack of bound scopes. */
+final class ThreadBinding implements BranchScope.Binding {
+
+    private static final ThreadLocal<@Nullable ThreadBinding> CURRENT = new ThreadLocal<>();
+
+    /**
+     * Inherited by the threads that a bound thread starts. The reference is weak because pool threads outlive the
+     * scope.
+     */
+    private static final InheritableThreadLocal<@Nullable WeakReference<BranchScope>> STARTED_IN =
+            new InheritableThreadLocal<>();
+
+    private final @Nullable BranchScope scope;
+    private final @Nullable ThreadBinding previous;
+    private final @Nullable WeakReference<BranchScope> previousOrigin;
+    private final @Nullable ContextSnapshot snapshot;
+    private boolean adopted;
+
+    private ThreadBinding(
+            @Nullable BranchScope scope,
+            @Nullable ThreadBinding previous,
+            @Nullable WeakReference<BranchScope> previousOrigin,
+            @Nullable ContextSnapshot snapshot) {
+        this.scope = scope;
+        this.previous = previous;
+        this.previousOrigin = previousOrigin;
+        this.snapshot = snapshot;
+    }
+
+    static @Nullable BranchScope currentScope() {
+        ThreadBinding binding = CURRENT.get();
+        return binding == null ? null : binding.scope;
+    }
+
+    static @Nullable ContextSnapshot currentSnapshot() {
+        ThreadBinding binding = CURRENT.get();
+        return binding == null ? null : binding.snapshot;
+    }
+
+    static @Nullable WeakReference<BranchScope> origin() {
+        return STARTED_IN.get();
+    }
+
+    static ThreadBinding push(
+            @Nullable BranchScope scope,
+            @Nullable WeakReference<BranchScope> origin,
+            @Nullable ContextSnapshot snapshot) {
+        ThreadBinding binding = new ThreadBinding(scope, CURRENT.get(), STARTED_IN.get(), snapshot);
+        set(binding, origin);
+        return binding;
+    }
+
+    /**
+     * Binds the scope for a task of an executor that propagates the context of every task. The scope in which the
+     * thread was started is then irrelevant, because each task carries its own.
+     */
+    static ThreadBinding pushTask(BranchScope scope, ContextSnapshot snapshot) {
+        ThreadBinding previous = CURRENT.get();
+        ThreadBinding binding =
+                new ThreadBinding(scope, previous, previous == null ? null : STARTED_IN.get(), snapshot);
+        set(binding, scope.mark());
+        return binding;
+    }
+
+    static void adopt(@Nullable BranchScope target) {
+        ThreadBinding current = CURRENT.get();
+        if (currentScope() == target) {
+            return;
+        }
+        if (current != null
+                && current.adopted
+                && target == (current.previous == null ? null : current.previous.scope)) {
+            current.close();
+            return;
+        }
+        ThreadBinding binding;
+        if (target == null) {
+            binding = push(null, null, null);
+        } else {
+            ContextSnapshot snapshot = ContextSnapshot.ofLibrary(target);
+            snapshot.start();
+            binding = push(target, target.mark(), snapshot);
+        }
+        binding.adopted = true;
+    }
+
+    private static void set(@Nullable ThreadBinding binding, @Nullable WeakReference<BranchScope> origin) {
+        if (binding == null) {
+            CURRENT.remove();
+        } else {
+            CURRENT.set(binding);
+        }
+        if (origin == null) {
+            STARTED_IN.remove();
+        } else {
+            STARTED_IN.set(origin);
+        }
+    }
+
+    @Override
+    public void close() {
+        set(previous, previousOrigin);
+        if (snapshot != null) {
+            snapshot.end();
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package dev.concordat.participant.internal.context;
+
+import dev.concordat.participant.internal.branch.AbortCause;
+import dev.concordat.protocol.AbortHeader;
+import dev.concordat.protocol.TransactionId;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BiFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Rejects writes and locks in read-only scopes and on stray threads. The API's exceptions are passed in as constructors,
+ * because the API depends on this package. */
+public record WriteGuard<E extends RuntimeException>(
+        ExceptionFactory<E> readOnlyWrite, BiFunction<TransactionId, String, E> strayThread) {
+
+    /** Creates the exception for a rejected write. */
+    public interface ExceptionFactory<E> {
+        E create(TransactionId transaction, String message, @Nullable Throwable cause);
+    }
+
+    /** Rejects work on a stray thread, and marks the transaction rollback-only: its own thread may never see the exception. */
+    public void rejectStrayThread() {
+        BranchScope.strayedFrom().ifPresent(scope -> {
+            String thread = Thread.currentThread().getName();
+            if (scope.isReadOnly()) {
+                throw rejectWrite(scope, "thread '" + thread + "' tried to write", null);
+            }
+            E refused = strayThread.apply(scope.transaction(), thread);
+            scope.branches().setRollbackOnly("stray-thread", String.valueOf(refused.getMessage()));
+            throw refused;
+        });
+    }
+
+    /**
+     * Records that a read-only scope rejected a write, which fails the caller's transaction even if the application
+     * catches the exception.
+     *
+     * @param description a description of the write, which is sent to the caller
+     * @return the exception to throw
+     */
+    public E rejectWrite(BranchScope scope, String description, @Nullable Throwable cause) {
+        scope.branches().setFatal(new AbortCause(AbortHeader.UNLISTED_HOST, description));
+        return readOnlyWrite.create(scope.transaction(), BranchScope.explainRejection(description), cause);
+    }
+
+    /** Acquires transaction locks, all or none; {@code maxWait} is null for the default. */
+    public void lock(BranchScope scope, List<String> names, @Nullable Duration maxWait) {
+        if (names.isEmpty()) {
+            return;
+        }
+        if (scope.isReadOnly()) {
+            throw rejectWrite(scope, "it requested the lock " + names, null);
+        }
+        scope.acquireLocks(names, maxWait);
+    }
+}
