@@ -3,6 +3,7 @@ package dev.concordat.coordinator.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
+import dev.concordat.protocol.internal.ReloadingFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class SecretFileTest {
     }
 
     private String later(SecretFile secret) {
-        nanos.addAndGet(SecretFile.PAUSE.toNanos());
+        nanos.addAndGet(ReloadingFile.INTERVAL.toNanos());
         return secret.get();
     }
 

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.protocol.internal.ReloadingFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class TokenFileTest {
     }
 
     private void pause() {
-        nanos.addAndGet(TokenFile.PAUSE.toNanos());
+        nanos.addAndGet(ReloadingFile.INTERVAL.toNanos());
     }
 
     @Test

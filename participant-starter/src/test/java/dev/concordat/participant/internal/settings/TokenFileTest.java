@@ -3,6 +3,7 @@ package dev.concordat.participant.internal.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.protocol.internal.ReloadingFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class TokenFileTest {
     }
 
     private List<String> later(TokenFile token) {
-        nanos.addAndGet(TokenFile.PAUSE.toNanos());
+        nanos.addAndGet(ReloadingFile.INTERVAL.toNanos());
         return token.get();
     }
 
@@ -108,6 +109,6 @@ class TokenFileTest {
         assertThat(Objects.requireNonNull(TokenFile.shown("plain", null)).get()).isEqualTo("plain");
         assertThatThrownBy(() -> TokenFile.shown("plain", file)).hasMessageContaining("both set");
         assertThatThrownBy(() -> TokenFile.shown(null, directory.resolve("none").toString()))
-                .hasMessageContaining("NoSuchFile");
+                .hasMessageContaining("there is no such file");
     }
 }

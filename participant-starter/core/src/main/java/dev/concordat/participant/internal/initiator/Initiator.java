@@ -21,6 +21,7 @@ import dev.concordat.protocol.BranchRequest;
 import dev.concordat.protocol.PrepareMode;
 import dev.concordat.protocol.TransactionId;
 import dev.concordat.protocol.Vote;
+import dev.concordat.protocol.internal.TransactionIds;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

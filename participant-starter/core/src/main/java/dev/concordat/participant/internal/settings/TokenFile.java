@@ -1,12 +1,9 @@
 package dev.concordat.participant.internal.settings;
 
+import dev.concordat.protocol.internal.ReloadingFile;
 import dev.concordat.protocol.internal.TypedText;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -16,12 +13,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Supplies the tokens in a file, one per line: either the token that this service sends to the coordinators, or those
- * that it accepts from them. The file is reread on use, at most once per {@link #PAUSE}. While it is unusable, the
+ * that it accepts from them. The file is reread on use, at most once per second. While it is unusable, the
  * previous tokens remain in effect. Thread-safe.
  */
 public final class TokenFile implements Supplier<List<String>> {
-
-    static final Duration PAUSE = Duration.ofSeconds(1);
 
     /** Allows an old token and its successor during a rotation, with some headroom. */
     static final int MOST = 16;
@@ -30,19 +25,19 @@ public final class TokenFile implements Supplier<List<String>> {
     private static final Pattern TOKEN = Pattern.compile("[!-~]+");
     private static final Logger LOG = LoggerFactory.getLogger(TokenFile.class);
 
-    private final Path file;
-    private final int most;
-    private final LongSupplier nanos;
-    private final AtomicLong lastLook;
-    private volatile List<String> tokens;
-    private volatile @Nullable String problem;
+    private final ReloadingFile<List<String>> tokens;
 
-    private TokenFile(Path file, int most, LongSupplier nanos) throws IOException {
-        this.file = file;
-        this.most = most;
-        this.nanos = nanos;
-        this.lastLook = new AtomicLong(nanos.getAsLong());
-        this.tokens = read();
+    private TokenFile(Path file, int most, LongSupplier nanos) {
+        this.tokens = new ReloadingFile<>(
+                file,
+                MAX_BYTES,
+                text -> parse(text, most),
+                nanos,
+                () -> {},
+                problem -> LOG.warn(
+                        "Could not reload a token file, keeping the previous tokens, file={}, problem={}",
+                        file,
+                        problem));
     }
 
     /**
@@ -81,9 +76,9 @@ public final class TokenFile implements Supplier<List<String>> {
     static TokenFile open(String property, Path file, int most, LongSupplier nanos) {
         try {
             return new TokenFile(file, most, nanos);
-        } catch (IOException e) {
+        } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(
-                    property + " is '" + file + "', which cannot be used: " + reason(e) + ".",
+                    property + " is '" + file + "', which cannot be used: " + e.getMessage() + ".",
                     most == 1
                             ? "Write the token into that file, and nothing else."
                             : "Write each valid token on its own line, and nothing else.");
@@ -92,53 +87,22 @@ public final class TokenFile implements Supplier<List<String>> {
 
     @Override
     public List<String> get() {
-        long last = lastLook.get();
-        long now = nanos.getAsLong();
-        if (now - last >= PAUSE.toNanos() && lastLook.compareAndSet(last, now)) {
-            lookAgain();
-        }
-        return tokens;
+        return tokens.get();
     }
 
-    private void lookAgain() {
-        try {
-            tokens = read();
-            problem = null;
-        } catch (IOException e) {
-            String reason = reason(e);
-            if (!reason.equals(problem)) {
-                problem = reason;
-                LOG.warn(
-                        "Could not reload a token file, keeping the previous tokens, file={}, problem={}",
-                        file,
-                        reason);
-            }
-        }
-    }
-
-    private List<String> read() throws IOException {
-        if (Files.size(file) > MAX_BYTES) {
-            throw new IOException("it is larger than " + MAX_BYTES / 1024 + " KiB");
-        }
-        List<String> words = TypedText.decode(Files.readAllBytes(file))
-                .lines()
+    private static List<String> parse(String text, int most) {
+        List<String> words = text.lines()
                 .map(TypedText::trim)
                 .filter(line -> !line.isEmpty())
                 .toList();
         if (words.isEmpty()
                 || words.size() > most
                 || !words.stream().allMatch(word -> TOKEN.matcher(word).matches())) {
-            throw new IOException(
+            throw new IllegalArgumentException(
                     most == 1
                             ? "it does not contain exactly one word of ASCII characters"
                             : "it does not contain 1 to " + most + " words of ASCII characters, one per line");
         }
         return words;
-    }
-
-    private static String reason(IOException failure) {
-        return failure.getClass() == IOException.class
-                ? String.valueOf(failure.getMessage())
-                : failure.getClass().getSimpleName().replace("Exception", "");
     }
 }

@@ -1,4 +1,4 @@
-package dev.concordat.coordinator.runtime;
+package dev.concordat.protocol.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

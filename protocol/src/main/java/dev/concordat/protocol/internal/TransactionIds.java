@@ -1,4 +1,4 @@
-package dev.concordat.coordinator.runtime;
+package dev.concordat.protocol.internal;
 
 import dev.concordat.protocol.TransactionId;
 import java.security.SecureRandom;
