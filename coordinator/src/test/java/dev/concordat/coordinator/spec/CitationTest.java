@@ -44,6 +44,31 @@ class CitationTest {
 
     private static final Pattern TEST = Pattern.compile("`([A-Z]\\w*[a-z](?:IT|Test))(?:\\.(\\w+))?`");
 
+    /** Matches a type name of several words at the start of a code span, or a test in a Maven command. */
+    private static final Pattern TYPE = Pattern.compile("(?:`@?|-D(?:it\\.)?test=)([A-Z][a-z0-9]+[A-Z]\\w*)\\b(?!\\*)");
+
+    private static final Pattern IDENTIFIER = Pattern.compile("\\b[A-Z]\\w+");
+
+    /** Types of other projects that the pages name and the code does not use. */
+    private static final Set<String> EXTERNAL_TYPES = Set.of(
+            "BatchingRabbitTemplate",
+            "ConfirmCallback",
+            "ControllerAdvice",
+            "DataSourceProxy",
+            "EventSource",
+            "GlobalLock",
+            "JtaTransactionManager",
+            "NullNode",
+            "ProducerInterceptor",
+            "RabbitAmqpTemplate",
+            "RollbackException",
+            "RootContext",
+            "SchedulerLock",
+            "ThreadPoolBulkhead",
+            "TimeLimiter",
+            "TwoPhaseBusinessAction",
+            "UserTransaction");
+
     /** Matches documents that were never part of the repository, cited with a section number or as a file. */
     private static final Pattern OUTSIDE = Pattern.compile(
             "\\b(DESIGN|CONTRACT|RELIABILITY|STYLE|SPRING|RAFT)(\\.md| [0-9A-Z][0-9.]*\\b)" + "|reliability plan");
@@ -107,6 +132,35 @@ class CitationTest {
             }
         }
         assertThat(missing).isEmpty();
+    }
+
+    @Test
+    void everyClassThatAPageNamesExists() throws IOException {
+        List<Path> files = texts();
+        Set<String> known = new TreeSet<>(EXTERNAL_TYPES);
+        for (Path file : files) {
+            if (file.toString().matches(".*\\.(java|tla|proto)")) {
+                Files.readAllLines(file).stream()
+                        .map(String::strip)
+                        .filter(line -> !line.startsWith("*") && !line.startsWith("/*") && !line.startsWith("//"))
+                        .flatMap(line -> IDENTIFIER.matcher(line).results())
+                        .forEach(name -> known.add(name.group()));
+            }
+        }
+        List<String> missing = new ArrayList<>();
+        for (Path page : files) {
+            if (page.toString().endsWith(".md")) {
+                String text = Files.readString(page);
+                TYPE.matcher(text)
+                        .results()
+                        .map(named -> named.group(1))
+                        .filter(name -> !known.contains(name) && !text.contains("class " + name + " "))
+                        .forEach(name -> missing.add(ROOT.relativize(page) + ": " + name));
+            }
+        }
+        assertThat(missing)
+                .as("names that no code uses; correct the page, or add a library's type to EXTERNAL_TYPES")
+                .isEmpty();
     }
 
     private static boolean isATest(List<Path> files, String type, @Nullable String member) throws IOException {
