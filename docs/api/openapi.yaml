@@ -1245,6 +1245,8 @@ components:
         lastContactAt:
           type: string
           format: date-time
+        build:
+          type: string
     Hold:
       type: object
       properties:

@@ -260,7 +260,13 @@ class ArchitectureTest {
             .resideInAPackage(AUDIT)
             .should()
             .onlyDependOnClassesThat(resideInAnyPackage(
-                    AUDIT, CLIENT, "dev.concordat.protocol..", "java..", "tools.jackson..", "org.jspecify.."))
+                    AUDIT,
+                    CLIENT,
+                    "dev.concordat.protocol..",
+                    "java..",
+                    "picocli..",
+                    "tools.jackson..",
+                    "org.jspecify.."))
             .because("the audit uses only the public API");
 
     @ArchTest

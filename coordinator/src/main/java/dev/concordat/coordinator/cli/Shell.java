@@ -9,6 +9,7 @@ import dev.concordat.coordinator.cli.client.Invocation;
 import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.coordinator.cli.client.Target;
 import dev.concordat.coordinator.cli.client.Targets;
+import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.protocol.internal.TypedText;
 import java.io.PrintStream;
 import java.net.URI;
@@ -35,6 +36,7 @@ public final class Shell {
     private static final String HELP = "--help";
     private static final Set<String> WANTS_HELP = Set.of("help", HELP, "-h");
     private static final Set<String> WANTS_VERSION = Set.of("version", "--version", "-version", "-V");
+    private static final Set<String> AUDIT_COMMANDS = Set.of(Audit.COMMAND, Audit.LOST, Audit.DRAINED);
 
     private Shell() {}
 
@@ -55,23 +57,6 @@ public final class Shell {
             })
     private static final class Root {}
 
-    /** A placeholder in the list of commands; the audit parses its own arguments. */
-    @Command(
-            name = Audit.COMMAND,
-            description = "check for partial commits by comparing the participants' databases with the decisions")
-    private static final class AuditEntry {}
-
-    /** A placeholder like {@link AuditEntry}. */
-    @Command(
-            name = Audit.LOST,
-            description = "after a restore: list prepared branches whose decision was lost, the evidence, and the"
-                    + " SQL to run")
-    private static final class LostEntry {}
-
-    /** A placeholder like {@link AuditEntry}. */
-    @Command(name = Audit.DRAINED, description = "check whether a draining cluster can be removed from the services")
-    private static final class DrainedEntry {}
-
     /**
      * Runs a command.
      *
@@ -82,12 +67,16 @@ public final class Shell {
     public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
         List<String> words = new ArrayList<>(arguments);
         if (WANTS_VERSION.contains(words.getFirst())) {
-            out.println("Concordat coordinator "
-                    + Objects.requireNonNullElse(Shell.class.getPackage().getImplementationVersion(), "unknown"));
+            out.println("Concordat coordinator " + BuildVersion.current());
             return 0;
         }
         if (words.size() > 1 && WANTS_HELP.contains(words.getFirst())) {
             words = new ArrayList<>(List.of(words.get(1), HELP));
+        }
+        if (AUDIT_COMMANDS.contains(words.getFirst()) && words.stream().anyMatch(WANTS_HELP::contains)) {
+            Objects.requireNonNull(line(new Common()).getSubcommands().get(words.getFirst()))
+                    .usage(out, Ansi.OFF);
+            return 0;
         }
         if (words.getFirst().equals(Audit.COMMAND)) {
             return Audit.run(words.subList(1, words.size()), environment, out, err);
@@ -147,9 +136,7 @@ public final class Shell {
             sub.addMixin("common", common);
             line.addSubcommand(sub);
         }
-        line.addSubcommand(new AuditEntry());
-        line.addSubcommand(new LostEntry());
-        line.addSubcommand(new DrainedEntry());
+        Audit.commands().forEach(line::addSubcommand);
         return line.registerConverter(Path.class, text -> Path.of(TypedText.path(text)))
                 .setExpandAtFiles(false)
                 .setUsageHelpWidth(WIDTH);

@@ -31,13 +31,15 @@ record ClusterView(
      * @param url its URL for clients; absent until it has been announced
      * @param matchIndex last entry known to be in its log; known only on the leader
      * @param lastContactAt when it last responded; known only on the leader
+     * @param build its version and commit; absent until it has been announced
      */
     record MemberView(
             String node,
             String role,
             @Nullable String url,
             @Nullable Long matchIndex,
-            @Nullable Instant lastContactAt) {}
+            @Nullable Instant lastContactAt,
+            @Nullable String build) {}
 
     /** Positions in this node's log, -1 where there is none. */
     record LogView(long lastIndex, long commitIndex, long appliedIndex, long snapshotIndex) {}
@@ -54,7 +56,8 @@ record ClusterView(
                                 role(member, status.leader()),
                                 urls.of(member.node()),
                                 member.matchIndex(),
-                                member.lastContactAt()))
+                                member.lastContactAt(),
+                                urls.buildOf(member.node())))
                         .toList(),
                 new LogView(indices.last(), indices.commit(), indices.applied(), indices.snapshot()),
                 lostUntil.equals(LogTime.ZERO) ? null : lostUntil.instant(),

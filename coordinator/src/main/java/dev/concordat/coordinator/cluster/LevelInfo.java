@@ -4,6 +4,7 @@ import dev.concordat.coordinator.log.FeatureLevels;
 import dev.concordat.coordinator.runtime.Coordinator;
 import dev.concordat.coordinator.transaction.ClusterNode;
 import dev.concordat.coordinator.transaction.ClusterNodes;
+import dev.concordat.protocol.internal.BuildVersion;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.springframework.boot.actuate.info.Info;
@@ -27,7 +28,7 @@ final class LevelInfo implements InfoContributor {
         for (ClusterNode node : known.nodes().values()) {
             nodes.put(node.node(), Map.of("featureLevel", node.level(), "build", node.build()));
         }
-        builder.withDetail("build", Build.version())
+        builder.withDetail("build", BuildVersion.current())
                 .withDetail("featureLevel", Map.of("active", known.level(), "supported", FeatureLevels.supported()))
                 .withDetail("nodes", nodes);
     }

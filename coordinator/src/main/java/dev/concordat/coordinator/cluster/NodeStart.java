@@ -8,6 +8,7 @@ import dev.concordat.coordinator.runtime.IndeterminateException;
 import dev.concordat.coordinator.runtime.OverloadedException;
 import dev.concordat.coordinator.runtime.UnavailableException;
 import dev.concordat.coordinator.transaction.ClusterNode;
+import dev.concordat.protocol.internal.BuildVersion;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,7 +48,7 @@ final class NodeStart implements DisposableBean {
     void listening(WebServerInitializedEvent event) {
         if (event.getApplicationContext().getServerNamespace() == null && keeping == null) {
             String url = address.urlAt(event.getWebServer().getPort());
-            ClusterNode self = new ClusterNode(address.node(), url, FeatureLevels.supported(), Build.version());
+            ClusterNode self = new ClusterNode(address.node(), url, FeatureLevels.supported(), BuildVersion.current());
             keeping = Loop.start(Thread.ofVirtual().name("announce"), () -> keep(self));
         }
     }

@@ -38,6 +38,13 @@ final class NodeUrls {
         return known == null ? null : known.url();
     }
 
+    /** Returns the version and commit that the node announced, or null if it has not done so. */
+    @Nullable
+    String buildOf(String node) {
+        ClusterNode known = coordinator.applied().nodes().find(node);
+        return known == null || known.build().isEmpty() ? null : known.build();
+    }
+
     /** Announces this node, unless the state already has exactly this entry. */
     void announce(ClusterNode self) {
         // Check the local state first, which is immediate. Read an up-to-date state only if that differs.

@@ -2,6 +2,7 @@ package dev.concordat.coordinator.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.verification.support.ClosedPort;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -49,7 +50,7 @@ class CommandsIT {
         Ended version = run("--server.port=0", "--version");
 
         assertThat(version.code()).isZero();
-        assertThat(version.output()).matches("Concordat coordinator \\d\\S+\\R");
+        assertThat(version.output()).isEqualToIgnoringNewLines("Concordat coordinator " + BuildVersion.current());
     }
 
     @Test

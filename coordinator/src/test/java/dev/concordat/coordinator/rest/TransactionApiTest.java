@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.concordat.coordinator.rest.RunningNode.Answer;
 import dev.concordat.protocol.TransactionId;
+import dev.concordat.protocol.internal.BuildVersion;
 import dev.concordat.verification.support.ClosedPort;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -361,6 +362,8 @@ class TransactionApiTest {
                     .isEqualTo("leader");
             assertThat(cluster.json().path("members").path(0).path("url").asString(""))
                     .isEqualTo(node.base());
+            assertThat(cluster.json().path("members").path(0).path("build").asString(""))
+                    .isEqualTo(BuildVersion.current());
         });
     }
 

@@ -19,8 +19,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedSet;
+import picocli.CommandLine;
 
 /**
  * Runs the {@code audit}, {@code lost} and {@code drained} commands. The audit checks suspicious transactions a second time after a
@@ -41,6 +41,14 @@ public final class Audit {
 
     private Audit() {}
 
+    /** Returns the picocli declarations of the three commands, from which their help is generated. */
+    public static List<CommandLine> commands() {
+        return List.of(
+                new CommandLine(new AuditArguments.ForAudit()),
+                new CommandLine(new AuditArguments.ForLost()),
+                new CommandLine(new AuditArguments.ForDrained()));
+    }
+
     /** The body of a command, which returns the exit code. */
     private interface Work {
         int run(Options options, Secrets secrets);
@@ -53,12 +61,13 @@ public final class Audit {
      * @return exit code: 0 nothing wrong, 3 violations, 4 warnings, 1 the query failed
      */
     public static int run(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        if (Options.wantsHelp(arguments)) {
-            out.print(Options.USAGE);
-            return 0;
-        }
         return guarded(
-                "Concordat could not audit. ", arguments, Options.OF_AUDIT, environment, err, (options, secrets) -> {
+                "Concordat could not audit. ",
+                arguments,
+                new AuditArguments.ForAudit(),
+                environment,
+                err,
+                (options, secrets) -> {
                     List<Target> targets = Targets.group(options.targets(), secrets.token());
                     if (targets.size() > 1) {
                         ClusterAudits audits =
@@ -87,11 +96,7 @@ public final class Audit {
      * @return exit code: 0 nothing is lost, 4 something is, 1 the query failed
      */
     public static int lost(List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        if (Options.wantsHelp(arguments)) {
-            out.print(LostReport.USAGE);
-            return 0;
-        }
-        return guarded("lost: ", arguments, Options.OF_LOST, environment, err, (options, secrets) -> {
+        return guarded("lost: ", arguments, new AuditArguments.ForLost(), environment, err, (options, secrets) -> {
             EvidenceCollector looks =
                     looks(options.at(only(Targets.group(options.targets(), secrets.token()))), secrets, err);
             Evidence evidence = looks.lost();
@@ -111,11 +116,7 @@ public final class Audit {
      */
     public static int drained(
             List<String> arguments, Map<String, String> environment, PrintStream out, PrintStream err) {
-        if (Options.wantsHelp(arguments)) {
-            out.print(DrainReport.USAGE);
-            return 0;
-        }
-        return guarded("drained: ", arguments, Options.OF_DRAINED, environment, err, (given, secrets) -> {
+        return guarded("drained: ", arguments, new AuditArguments.ForDrained(), environment, err, (given, secrets) -> {
             Options options = given.at(only(Targets.identify(given.targets(), secrets.token())));
             DrainReport report = DrainReport.read(
                     options,
@@ -139,12 +140,12 @@ public final class Audit {
     private static int guarded(
             String start,
             List<String> arguments,
-            Set<String> known,
+            AuditArguments command,
             Map<String, String> environment,
             PrintStream err,
             Work work) {
         try {
-            Options options = Options.parse(arguments, known);
+            Options options = Options.parse(arguments, command);
             Secrets secrets = Secrets.of(environment, options.tokenFile());
             warnOfToken(options, secrets, err);
             return work.run(options, secrets);

@@ -27,24 +27,6 @@ record DrainReport(String cluster, List<String> remaining, int databases) {
 
     private static final int NOT_FOUND = 404;
 
-    static final String USAGE = """
-            usage: java -jar concordat-coordinator.jar drained --coordinator=URL[,URL…] [--database=JDBC-URL…] [option…]
-
-            Checks that a cluster has no new or unfinished transaction, lock, prepared branch or held message. Read-only.
-
-              --coordinator=URL[,URL…]  all nodes of the draining cluster
-              --database=JDBC-URL       a participant's database; once for each
-              --quiet=DURATION          time without a new transaction; at least the longest transaction timeout (60s)
-              --user=ROLE               database role
-              --cluster=ID              the cluster id, if the nodes do not report it (concordat)
-              --token-file=FILE         file with the token for the coordinators, if the environment has none
-              --json                    print JSON instead of text
-              --help
-
-            environment: PGPASSWORD (or ~/.pgpass) for the databases, CONCORDAT_TOKEN for the coordinators
-            exit code: 0 drained, 4 not yet, 1 the query failed
-            """;
-
     /** Reads the databases first: a branch that is finished afterwards was decided, which the cluster then shows. */
     static DrainReport read(Options options, List<DatabaseReader> databases, Coordinators coordinators, Instant now) {
         List<String> remaining = new ArrayList<>();

@@ -22,26 +22,6 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reports each transaction whose decision a restore has lost, with the SQL that completes it. */
 final class LostReport {
 
-    static final String USAGE = """
-            usage: java -jar concordat-coordinator.jar lost --coordinator=URL[,URL…] --database=JDBC-URL… [option…]
-
-            After a restore: prepared branches whose decision was lost, what all databases prove of it, and the SQL that
-            completes them. Read-only. Name the database of every participant.
-
-              --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond
-              --database=JDBC-URL       a participant's database, jdbc:postgresql|mysql|mariadb://host:port/name; once for each
-              --log=FILE                a log of an initiator, which shows the branches left out of a commit; once for each
-              --user=ROLE               database role; it needs only SELECT on concordat_fence, _tcc and _outbox
-              --cluster=ID              as concordat.cluster-id of the nodes (concordat)
-              --fence-retention=TIME    the participants' shortest concordat.participant.fence-retention, or off (7d)
-              --token-file=FILE         file with the token for the coordinators, if the environment has none
-              --json                    print JSON instead of text
-              --help
-
-            environment: PGPASSWORD (or ~/.pgpass) and MYSQL_PWD for the databases, CONCORDAT_TOKEN for the coordinators
-            exit code: 0 nothing is lost, 4 something is or a table could not be checked, 1 the query failed
-            """;
-
     private static final JsonMapper JSON =
             JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
 

@@ -2,18 +2,15 @@ package dev.concordat.coordinator.cli.audit;
 
 import dev.concordat.coordinator.cli.audit.judgement.PreparedBranch;
 import dev.concordat.coordinator.cli.client.ClientFailure;
-import dev.concordat.coordinator.cli.client.Secrets;
 import dev.concordat.coordinator.cli.client.Target;
 import dev.concordat.coordinator.cli.client.Targets;
 import dev.concordat.protocol.internal.DurationText;
 import java.net.URI;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,37 +38,8 @@ record Options(
         Duration quiet,
         List<String> logs) {
 
-    static final String USAGE = """
-            usage: java -jar concordat-coordinator.jar audit --coordinator=URL[,URL…] --database=JDBC-URL… [option…]
-
-            Finds transactions that are partially committed, left prepared, or contradicted by a database. Read-only.
-
-              --coordinator=URL[,URL…]  nodes of the cluster; the next one is tried when one does not respond;
-                                        also those of several clusters, each optionally as ID=URL[,URL…]
-              --database=JDBC-URL       a participant's database, jdbc:postgresql|mysql|mariadb://host:port/name; once for each
-              --user=ROLE               database role; it needs only SELECT on concordat_fence, _tcc and _outbox
-              --cluster=ID              as concordat.cluster-id of the nodes (concordat)
-              --since=DURATION          how far back fence rows are read, by the start time of their branch (PT24H)
-              --settle=DURATION         delay before suspicious transactions are checked again (PT5S)
-              --fence-retention=TIME    the participants' shortest concordat.participant.fence-retention, or off (7d)
-              --token-file=FILE         file with the token for the coordinators, if the environment has none
-              --json                    print JSON instead of text
-              --help
-
-            environment: PGPASSWORD (or ~/.pgpass) and MYSQL_PWD for the databases, CONCORDAT_TOKEN for the coordinators
-            exit code: 0 nothing wrong, 3 violations, 4 warnings or in doubt for more than 60 s, 1 the query failed
-            """;
-
-    static final Set<String> OF_LOST =
-            Set.of("coordinator", "database", "user", "cluster", "token-file", "fence-retention", "log");
-    static final Set<String> OF_AUDIT =
-            Set.of("coordinator", "database", "user", "cluster", "token-file", "since", "settle", "fence-retention");
-
-    static final Set<String> OF_DRAINED = Set.of("coordinator", "database", "user", "cluster", "token-file", "quiet");
-
     private static final Duration LONGEST_SETTLE = Duration.ofMinutes(10);
     private static final Duration LONGEST_SINCE = Duration.ofDays(3_650);
-    private static final String SEE_HELP = "--help lists the options";
 
     Options {
         targets = List.copyOf(targets);
@@ -97,79 +65,34 @@ record Options(
                 logs);
     }
 
-    /** Whether the arguments request help. */
-    static boolean wantsHelp(List<String> arguments) {
-        return arguments.contains("--help") || arguments.contains("-h") || arguments.contains("help");
-    }
-
     /**
      * Parses the arguments.
      *
-     * @param known options that take a value
+     * @param command a new instance of the command's declaration
      * @throws ClientFailure if an argument is unknown, malformed or missing
      */
-    static Options parse(List<String> arguments, Set<String> known) {
-        Map<String, List<String>> given = new LinkedHashMap<>();
-        boolean json = false;
-        for (String argument : arguments) {
-            if (argument.equals("--json")) {
-                json = true;
-            } else {
-                int sign = argument.indexOf('=');
-                String name = option(argument, sign, known);
-                given.computeIfAbsent(name, none -> new ArrayList<>()).add(argument.substring(sign + 1));
-            }
-        }
-        String cluster = single(given, "cluster");
-        String since = single(given, "since");
-        String settle = single(given, "settle");
-        String quiet = single(given, "quiet");
+    static Options parse(List<String> arguments, AuditArguments command) {
+        command.parse(arguments);
         return new Options(
-                coordinators(given.getOrDefault("coordinator", List.of())),
-                known.equals(OF_DRAINED) && !given.containsKey("database")
+                coordinators(command.coordinators),
+                command instanceof AuditArguments.ForDrained && command.databases.isEmpty()
                         ? Map.of()
-                        : databases(given.getOrDefault("database", List.of())),
-                cluster == null ? "concordat" : cluster(cluster),
-                single(given, "user"),
-                single(given, "token-file"),
-                json,
-                since == null ? Duration.ofHours(24) : duration("since", since, LONGEST_SINCE),
-                settle == null ? Duration.ofSeconds(5) : duration("settle", settle, LONGEST_SETTLE),
-                fenceRetention(single(given, "fence-retention")),
-                quiet == null ? Duration.ofSeconds(60) : duration("quiet", quiet, LONGEST_SINCE),
-                given.getOrDefault("log", List.of()));
+                        : databases(command.databases),
+                cluster(command.cluster),
+                command.user,
+                command.tokenFile,
+                command.json,
+                duration("since", command.since, LONGEST_SINCE),
+                duration("settle", command.settle, LONGEST_SETTLE),
+                fenceRetention(command.fenceRetention),
+                duration("quiet", command.quiet, LONGEST_SINCE),
+                command.logs);
     }
 
-    private static Duration fenceRetention(@Nullable String text) {
-        if (text == null) {
-            return Duration.ofDays(7);
-        }
+    private static Duration fenceRetention(String text) {
         return text.equals("off") || text.equals("0")
                 ? Duration.ZERO
                 : duration("fence-retention", text, LONGEST_SINCE);
-    }
-
-    private static String option(String argument, int sign, Set<String> known) {
-        String word = sign < 0 ? argument : argument.substring(0, sign);
-        if (!word.startsWith("--") || !known.contains(word.substring(2))) {
-            String secret = word.matches("--(password|token)")
-                    ? "Secrets come from the environment, as " + Secrets.PASSWORD + " and " + Secrets.TOKEN
-                            + ", or from files: ~/.pgpass and --token-file=FILE"
-                    : SEE_HELP;
-            throw new ClientFailure("There is no argument " + word, secret);
-        }
-        if (sign < 0 || sign == argument.length() - 1) {
-            throw new ClientFailure(word + " has no value", "Write " + word + "=VALUE; " + SEE_HELP);
-        }
-        return word.substring(2);
-    }
-
-    private static @Nullable String single(Map<String, List<String>> given, String name) {
-        List<String> values = given.getOrDefault(name, List.of());
-        if (values.size() > 1) {
-            throw new ClientFailure("--" + name + " is given " + values.size() + " times", "Give it once");
-        }
-        return values.isEmpty() ? null : values.getFirst();
     }
 
     private static String cluster(String id) {
@@ -198,7 +121,8 @@ record Options(
         if (given.isEmpty()) {
             throw new ClientFailure(
                     "No coordinator is named",
-                    "Write --coordinator=http://127.0.0.1:8700, or several with commas between; " + SEE_HELP);
+                    "Write --coordinator=http://127.0.0.1:8700, or several with commas between; "
+                            + AuditArguments.SEE_HELP);
         }
         return Targets.parse(given);
     }
@@ -210,7 +134,7 @@ record Options(
             throw new ClientFailure(
                     "No database is named",
                     "Write --database=jdbc:postgresql://host:port/name, once for each participant's database; "
-                            + SEE_HELP);
+                            + AuditArguments.SEE_HELP);
         }
         boolean unique = urls.stream().map(DatabaseUrl::name).distinct().count() == urls.size();
         Map<String, DatabaseUrl> named = new LinkedHashMap<>();

@@ -3,6 +3,7 @@ package dev.concordat.coordinator.cli.audit;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.concordat.coordinator.cli.Shell;
 import dev.concordat.coordinator.cli.client.ClientFailure;
 import dev.concordat.coordinator.cli.client.Printable;
 import dev.concordat.coordinator.cli.client.Secrets;
@@ -14,9 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,7 @@ class OptionsTest {
     private static final String DATABASE = "--database=jdbc:postgresql://127.0.0.1:5432/bank_a";
 
     private static Options parse(String... arguments) {
-        return Options.parse(List.of(arguments), Options.OF_AUDIT);
+        return Options.parse(List.of(arguments), new AuditArguments.ForAudit());
     }
 
     @Test
@@ -49,7 +50,8 @@ class OptionsTest {
         assertThat(parse(COORDINATOR, DATABASE).fenceRetention()).isEqualTo(Duration.ofDays(7));
         assertThat(parse(COORDINATOR, DATABASE, "--fence-retention=off").fenceRetention())
                 .isZero();
-        assertThat(Options.parse(List.of(COORDINATOR, DATABASE, "--fence-retention=PT12H"), Options.OF_LOST)
+        assertThat(Options.parse(
+                                List.of(COORDINATOR, DATABASE, "--fence-retention=PT12H"), new AuditArguments.ForLost())
                         .fenceRetention())
                 .isEqualTo(Duration.ofHours(12));
     }
@@ -126,10 +128,11 @@ class OptionsTest {
 
     @Test
     void lostCommandRejectsAuditOnlyOptions() {
-        assertThat(Options.parse(List.of(COORDINATOR, DATABASE, "--token-file=t"), Options.OF_LOST)
+        assertThat(Options.parse(List.of(COORDINATOR, DATABASE, "--token-file=t"), new AuditArguments.ForLost())
                         .tokenFile())
                 .isEqualTo("t");
-        assertThatThrownBy(() -> Options.parse(List.of(COORDINATOR, DATABASE, "--settle=PT1S"), Options.OF_LOST))
+        assertThatThrownBy(() ->
+                        Options.parse(List.of(COORDINATOR, DATABASE, "--settle=PT1S"), new AuditArguments.ForLost()))
                 .hasMessageContaining("no argument --settle");
     }
 
@@ -169,6 +172,24 @@ class OptionsTest {
                 .isEqualTo(parse(COORDINATOR, DATABASE).coordinators());
         assertThat(options.since()).isEqualTo(Duration.ofHours(2));
         assertThat(options.settle()).isEqualTo(Duration.ofMillis(500));
+    }
+
+    @Test
+    void acceptsSeparateValuesAndRepeatedOptions() {
+        Options options = Options.parse(
+                List.of(COORDINATOR, DATABASE, "--log", "a", "--log=b,c", "--json", "--json"),
+                new AuditArguments.ForLost());
+
+        assertThat(options.logs()).containsExactly("a", "b,c");
+        assertThat(options.json()).isTrue();
+    }
+
+    @Test
+    void drainedNeedsNoDatabase() {
+        Options options = Options.parse(List.of(COORDINATOR, "--quiet=2s"), new AuditArguments.ForDrained());
+
+        assertThat(options.databases()).isEmpty();
+        assertThat(options.quiet()).isEqualTo(Duration.ofSeconds(2));
     }
 
     @Test
@@ -225,7 +246,7 @@ class OptionsTest {
     void helpSucceedsAndABadArgumentFailsWithOneLine() {
         Printed help = run("--help");
         assertThat(help.code()).isZero();
-        assertThat(help.out()).startsWith("usage: ").contains("--database", "PGPASSWORD", "CONCORDAT_TOKEN");
+        assertThat(help.out()).startsWith("Usage: ").contains("--database", "PGPASSWORD", "CONCORDAT_TOKEN");
 
         Printed bad = run("--verbose");
         assertThat(bad.code()).isEqualTo(1);
@@ -240,8 +261,8 @@ class OptionsTest {
     private static Printed run(String... arguments) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ByteArrayOutputStream err = new ByteArrayOutputStream();
-        int code = Audit.run(
-                new ArrayList<>(List.of(arguments)),
+        int code = Shell.run(
+                Stream.concat(Stream.of("audit"), Stream.of(arguments)).toList(),
                 Map.of(),
                 new PrintStream(out, true, StandardCharsets.UTF_8),
                 new PrintStream(err, true, StandardCharsets.UTF_8));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import dev.concordat.protocol.internal.BuildVersion;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +49,13 @@ class ParticipationReportTest {
         new ParticipationReport(beans.getBeanProvider(Participation.Source.class))
                 .onApplicationEvent(new ApplicationReadyEvent(
                         new SpringApplication(), new String[0], new StaticApplicationContext(), Duration.ZERO));
+    }
+
+    @Test
+    void logsTheVersion(CapturedOutput output) {
+        report();
+
+        assertThat(output).contains("Concordat started, version=" + BuildVersion.current());
     }
 
     @Test

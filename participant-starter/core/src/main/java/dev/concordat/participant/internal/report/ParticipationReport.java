@@ -1,5 +1,6 @@
 package dev.concordat.participant.internal.report;
 
+import dev.concordat.protocol.internal.BuildVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.ObjectProvider;
@@ -7,8 +8,8 @@ import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.ApplicationListener;
 
 /**
- * Logs at startup whether the application's clients and executors participate in global transactions, one line per
- * bean.
+ * Logs at startup the starter's version, and whether the application's clients and executors participate in global
+ * transactions, one line per bean.
  */
 public final class ParticipationReport implements ApplicationListener<ApplicationReadyEvent> {
 
@@ -22,6 +23,7 @@ public final class ParticipationReport implements ApplicationListener<Applicatio
 
     @Override
     public void onApplicationEvent(ApplicationReadyEvent ready) {
+        LOG.info("Concordat started, version={}", BuildVersion.current());
         sources.orderedStream().forEach(ParticipationReport::tell);
     }
 
