@@ -111,4 +111,16 @@
       </plugin>
     </plugins>
   </build>
+  <profiles>
+    <!-- The demo does not use this module. -->
+    <profile>
+      <id>demo</id>
+      <properties>
+        <maven.main.skip>true</maven.main.skip>
+        <maven.test.skip>true</maven.test.skip>
+        <maven.source.skip>true</maven.source.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -70,10 +70,12 @@
                   <!-- The progress line needs direct access to the terminal. -->
                   <inheritIo>true</inheritIo>
                   <arguments>
+                    <argument>-XX:TieredStopAtLevel=1</argument>
                     <argument>-XX:+UseSerialGC</argument>
                     <argument>-Xmx256m</argument>
-                    <!-- Starts processes from unpacked jars (UnpackedJar), so a killed process restarts in half the
-                         time. -->
+                    <!-- Starts processes from unpacked jars, with the AOT caches of an earlier build if there are any.
+                         Creating them would take longer than they save in one run. -->
+                    <argument>-Dtraining.skip=true</argument>
                     <argument>-Dquick.start=true</argument>
                     <argument>-Ddemo.repository=${maven.multiModuleProjectDirectory}</argument>
                     <argument>-Ddemo.logs=${project.build.directory}/demo-logs</argument>

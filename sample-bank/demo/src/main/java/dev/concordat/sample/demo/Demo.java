@@ -3,7 +3,7 @@ package dev.concordat.sample.demo;
 import dev.concordat.verification.stack.EffectAudit;
 import dev.concordat.verification.stack.Stack;
 import dev.concordat.verification.stack.StackPlan;
-import dev.concordat.verification.stack.TrainingRun;
+import dev.concordat.verification.support.JavaProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -67,9 +67,6 @@ final class Demo {
     private Stack start() {
         StackPlan plan = new StackPlan(settings.repository(), settings.logs(), settings.ports(), EffectAudit.ENABLED);
         Stopwatch watch = new Stopwatch();
-        if (TrainingRun.hold(settings.repository(), said -> terminal.line(terminal.quiet(said)))) {
-            started("AOT cache", "created", watch);
-        }
         terminal.line(terminal.quiet("Starting the databases, the coordinators and the services"));
         Stack stack = Stack.prepare(plan, settings.onMariaDb());
         Runtime.getRuntime().addShutdownHook(new Thread(stack::close, "end of the demo"));
@@ -78,9 +75,10 @@ final class Demo {
         if (!settings.onMariaDb().isEmpty()) {
             started("MariaDB, durable", "for " + String.join(", ", settings.onMariaDb()), watch);
         }
-        stack.startCoordinators();
+        stack.processes().forEach(JavaProcess::start);
+        stack.coordinators().forEach(JavaProcess::awaitReady);
         started("3 coordinators", "http://127.0.0.1:" + spell(ports.coordinators()), watch);
-        stack.startServices();
+        stack.processes().forEach(JavaProcess::awaitReady);
         started(
                 "2 banks, transfers",
                 "http://127.0.0.1:" + spell(List.of(ports.bankA(), ports.bankB(), ports.transfer())),
@@ -102,6 +100,8 @@ final class Demo {
         String coordinator = stack.coordinators().getFirst().url().toString();
         terminal.line("curl '" + coordinator + "/v1/transactions?limit=1'");
         terminal.line("curl " + coordinator + "/v1/cluster");
+        terminal.line("");
+        terminal.line("Web console: " + coordinator + "/console");
         terminal.line("");
         try {
             new CountDownLatch(1).await();

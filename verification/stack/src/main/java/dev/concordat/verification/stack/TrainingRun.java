@@ -24,11 +24,11 @@ import java.util.stream.IntStream;
  * their jars. A cache halves the CPU time of startup and of the first few hundred requests, which would otherwise be
  * interpreted. That matters when a killed bank restarts while clients keep all CPUs busy.
  */
-public final class TrainingRun {
+final class TrainingRun {
 
     private static final String CACHE = "practice.aot";
 
-    /** The system property of builds that start too few processes for the training run to pay off. */
+    /** The system property of builds and the demo, which start too few processes for the training run to pay off. */
     private static final String SKIP = "training.skip";
 
     /** The directory for the lock and for the logs, to which a failure message refers. */
@@ -49,16 +49,15 @@ public final class TrainingRun {
     }
 
     /**
-     * Performs the training run if quick starts are enabled and this build has no caches yet. It takes up to a minute,
+     * Performs the training run if quick starts are enabled and this build has no caches yet. It takes a minute or two,
      * and other callers wait, also in other JVMs. If it fails, processes start without a cache.
      *
      * @param repository the root of the built source tree
      * @param say receives progress messages, and the reason if the training run fails
-     * @return whether the caches are available
      */
-    public static boolean hold(Path repository, Consumer<String> say) {
+    static void hold(Path repository, Consumer<String> say) {
         if (!UnpackedJar.isWanted() || Boolean.getBoolean(SKIP) || HAS_FAILED.get()) {
-            return false;
+            return;
         }
         try {
             OneAtATime.run(repository.resolve(PLACE).resolve("lock"), () -> {
@@ -67,7 +66,7 @@ public final class TrainingRun {
                         .toList();
                 if (!jars.stream().allMatch(jar -> jar.hasLearnt(CACHE))) {
                     say.accept("Creating the AOT cache with a training run, once per build. It"
-                            + " takes up to a minute and halves later startup times.");
+                            + " takes a minute or two and halves later startup times.");
                     new TrainingRun(repository).play(say);
                     for (UnpackedJar jar : jars) {
                         jar.keep(CACHE);
@@ -75,11 +74,9 @@ public final class TrainingRun {
                 }
                 return jars;
             });
-            return true;
         } catch (IOException | RuntimeException e) {
             HAS_FAILED.set(true);
             say.accept("The training run failed, so the processes start without an AOT cache: " + e);
-            return false;
         }
     }
 
@@ -89,7 +86,9 @@ public final class TrainingRun {
             return new UnpackedJar(jar, List.of());
         }
         UnpackedJar unpacked = UnpackedJar.unpacked(jar);
-        return unpacked.hasLearnt(CACHE) ? unpacked.with(CACHE) : unpacked;
+        return unpacked.hasLearnt(CACHE)
+                ? unpacked.with(CACHE)
+                : new UnpackedJar(unpacked.jar(), ColdStart.JVM_OPTIONS);
     }
 
     private void play(Consumer<String> progress) throws IOException {
